@@ -182,6 +182,27 @@
     const canStream = response.headers.get('content-type') === 'application/wasm';
     return canStream ? WebAssembly.compileStreaming(response) : WebAssembly.compile(await response.arrayBuffer());
   };
+  // Whether the address seems to have another system than master-standby (tools/page/src/preload.rs).
+  const namesOtherFamily = async () => {
+    const [keys, names] = meta('families').split(',').map((list) => list.split(' '));
+    const fields = new URLSearchParams(location.hash.slice(1)), link = fields.get('m')?.slice('1.'.length);
+    let text = `"of":"${query.get('scenario')}"`;
+    if (link) {
+      const bytes = Uint8Array.from(atob(link.replaceAll('-', '+').replaceAll('_', '/')), (letter) => letter.charCodeAt(0));
+      const reader = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('deflate-raw')).getReader();
+      // The first chunk is enough for a guess, and limits what a link can unpack to.
+      text = new TextDecoder().decode((await reader.read()).value);
+      reader.cancel();
+    }
+    return names.some((name) => text.includes(`"of":"${name}"`)) || keys.some((key) => text.includes(`"${key}":`));
+  };
+  // Fetches a group's modules beside the main module.
+  const preload = (script, group) => {
+    for (const suffix of meta('modules').split(' ').filter((groups) => groups.split('_').includes(group))) {
+      const href = script.replace(/\.js$/, `${suffix}.wasm`);
+      document.head.append(Object.assign(document.createElement('link'), { rel: 'preload', as: 'fetch', crossOrigin: '', href }));
+    }
+  };
   const run = async () => {
     // ./dev names the program before this script, and Trunk after it.
     if (plain || !meta('app') || typeof WebAssembly !== 'object') await parsed;
@@ -189,6 +210,10 @@
     if (!meta('app')) return; // In the single-file page, the program is inline at the end.
     if (plain) return document.head.append(Object.assign(document.createElement('script'), { src: meta('plain') }));
     const script = new URL(meta('app'), document.baseURI).href;
+    if (meta('modules')) {
+      if (isSmallFrame) preload(script, 'embed');
+      namesOtherFamily().then((isNamed) => isNamed && preload(script, 'families'), () => {});
+    }
     // Browsers never repeat a failed import, so it waits until the script is in the cache.
     const imported = load(script, (response) => response.blob()).then(() => import(script));
     const [program, module] = await Promise.all([imported, load(script.replace(/\.js$/, '_bg.wasm'), compile)]);

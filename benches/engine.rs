@@ -166,6 +166,7 @@ mod browser {
 
     #[wasm_bindgen_test]
     fn engine() {
+        ha_lab_engine::families::install();
         super::measure();
         super::years();
         super::seek(1);

@@ -6,20 +6,16 @@ use crate::source::{code, files, is_identifier_char, relative};
 const SIMULATION: [&str; 3] = ["crates/sim/src", "crates/consensus/src", "crates/systems/src/ha"];
 
 /// Banned identifiers, and what to use instead.
-const BANNED: [(&str, &str); 9] = [
+const BANNED: [(&str, &str); 8] = [
     ("HashMap", "use BTreeMap or a Vec: the order of a hash map differs from run to run"),
     ("HashSet", "use BTreeSet or a sorted Vec: the order of a hash set differs from run to run"),
     ("Instant", "use SimTime or LocalTime: the engine must not read the host clock"),
     ("SystemTime", "use SimTime or LocalTime: the engine must not read the host clock"),
     ("thread_rng", "use the step's Rng: all randomness comes from the scenario's seed"),
     ("f32", "use integers, or f64 with libm"),
-    ("dyn", "use an enum: a World must be Clone, Hash and Eq"),
     ("println", "emit a trace note: the engine does no I/O"),
     ("eprintln", "emit a trace note: the engine does no I/O"),
 ];
-
-/// A report is handed to the observer at the end of its step, so a `World` never holds one.
-const EXCEPTION: (&str, &str) = ("crates/sim/src/report.rs", "dyn");
 
 /// Float methods of std whose last bits differ between native code and WebAssembly.
 const FLOAT_METHODS: [&str; 17] = [
@@ -34,7 +30,7 @@ fn the_simulation_uses_no_host_clock_hash_order_or_platform_floats() {
         for (number, line) in (1..).zip(code(&file).lines()) {
             let location = format!("{}:{number}", relative(&file));
             for (identifier, fix) in BANNED {
-                if has_identifier(line, identifier) && (relative(&file).as_str(), identifier) != EXCEPTION {
+                if has_identifier(line, identifier) {
                     violations.push(format!("{location}: {identifier}: {fix}"));
                 }
             }

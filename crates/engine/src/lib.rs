@@ -13,6 +13,7 @@ pub mod causes;
 pub mod compare;
 pub mod event_chain;
 pub mod explain;
+pub mod families;
 pub mod lesson;
 pub mod player;
 pub mod scenario;

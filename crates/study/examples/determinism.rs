@@ -21,6 +21,7 @@ fn logarithms_have_the_same_bits() {
 fn every_built_in_scenario_has_the_same_trace() {
     let golden: serde_json::Value =
         serde_json::from_str(include_str!("../../../tests/golden/hashes.json")).expect("JSON");
+    ha_lab_engine::families::install();
     for preset in ha_lab_engine::scenario::presets() {
         let scenario = ha_lab_engine::scenario::parse(preset.json).expect("a valid scenario");
         let until = ha_lab_sim::SimTime::from_us(30_000_000);

@@ -5,4 +5,5 @@
 pub mod event_loop;
 pub mod ha;
 pub mod measure;
+pub mod on_demand;
 pub mod sort;

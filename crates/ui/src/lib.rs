@@ -21,7 +21,6 @@ mod widgets;
 
 #[cfg(test)]
 use app::headless;
-pub use browser::worker::run as work_without_scripts;
 pub use features::{Features, Group};
 pub use ha_lab_script::install as install_interpreter;
 
@@ -42,7 +41,19 @@ pub fn run() {
 /// Starts listening for jobs in a Web Worker, and reports that it is ready.
 pub fn work() {
     install_interpreter();
+    install_for_jobs();
     browser::worker::run_with(|job| Some(ha_lab_levels::search::Job::from_json(job)?.start().finish().to_json()));
+}
+
+/// Like [`work`], without the jobs that need the interpreter.
+pub fn work_without_scripts() {
+    install_for_jobs();
+    browser::worker::run();
+}
+
+fn install_for_jobs() {
+    ha_lab_engine::families::install();
+    ha_lab_text::forms::setting::install();
 }
 
 /// Like [`run`], for a program that is split. `fetch` returns a group, and `fetch_work` returns [`work`].

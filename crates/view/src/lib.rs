@@ -20,6 +20,7 @@ pub mod data;
 pub mod drawing;
 pub mod edit;
 pub mod export;
+pub mod families;
 pub mod forms;
 pub mod guide;
 pub mod inspector;

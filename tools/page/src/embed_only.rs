@@ -13,7 +13,7 @@ use crate::html::APP;
 const LIST: &str = "embed-only.txt";
 
 /// The words in the names of the program's files: the main module, the loader of the groups, and the groups that a small frame fetches.
-const PROGRAM_PARTS: [&str; 5] = ["bg", "split", "embed", "code", "sequence"];
+const PROGRAM_PARTS: [&str; 6] = ["bg", "split", "families", "embed", "code", "sequence"];
 
 pub fn list(dist: &Path) -> Result<()> {
     let page = fs::read_to_string(dist.join("index.html"))?;

@@ -4,7 +4,7 @@
 //! elements, `PROGRAMS` is the directory of the modules that it names, and `DIST` is the output directory.
 //!
 //! 1. [`html`] processes those elements with the same result as Trunk, so you don't have to install Trunk.
-//! 2. [`split`] splits the program into the main module and its groups.
+//! 2. [`split`] splits the program into the main module and its groups, and [`preload`] says which addresses need the families.
 //! 3. [`opening`] adds the opening picture.
 //! 4. [`plain`] adds the program as a non-module script, for pages that can load nothing else.
 //! 5. [`worker`] adds a content hash to the names of the Web Worker's files.
@@ -27,6 +27,7 @@ mod offline;
 mod opening;
 mod order;
 mod plain;
+mod preload;
 #[cfg(feature = "split")]
 mod similar;
 mod single;
@@ -79,6 +80,7 @@ fn build_split(index: &Path, programs: &Path, dist: &Path) -> Result<()> {
     #[cfg(feature = "split")]
     split::write(dist, &linked)?;
     opening::write(dist, &index.with_file_name("assets"))?;
+    preload::write(dist, &index.with_file_name("assets"))?;
     worker::compact(dist)?;
     plain::write(dist, &linked, &texts)?;
     add_hashes(&texts, dist)?;

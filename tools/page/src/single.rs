@@ -10,7 +10,7 @@ pub fn write(dist: &Path, file: &Path) -> Result<()> {
     let read = |name: &str| fs::read_to_string(dist.join(name)).with_context(|| name.to_owned());
 
     let plain = take(&mut page, "<meta name=\"ha-lab-plain\"", ">")?;
-    for other in ["build", "app", "bytes"] {
+    for other in ["build", "app", "bytes", "modules", "families"] {
         take(&mut page, &format!("<meta name=\"ha-lab-{other}\""), ">")?;
     }
     let style = take(&mut page, "<link rel=\"stylesheet\"", "/>")?;

@@ -52,7 +52,10 @@ pub fn write(dist: &Path, linked: &Path) -> Result<()> {
 
     // These come before `assets/start.js`, so that it starts the download at once. The size is for its progress bar.
     let bytes = dist.join(format!("{stem}_bg.wasm")).metadata()?.len();
-    let elements = format!(r#"{}<meta name="ha-lab-bytes" content="{bytes}">"#, program_element(&stem));
+    let modules = suffixes.into_values().collect::<Vec<_>>().join(" ");
+    let sizes =
+        format!(r#"<meta name="ha-lab-bytes" content="{bytes}"><meta name="ha-lab-modules" content="{modules}">"#);
+    let elements = program_element(&stem) + &sizes;
     replace_in(&dist.join("index.html"), "</title>", &format!("</title>{elements}"))
 }
 

@@ -9,7 +9,7 @@ use ha_lab_systems::ha::manager::registry::Shard;
 use ha_lab_systems::ha::product::{Hold, ProductKind};
 use ha_lab_systems::ha::{Ha, Layout, Node};
 
-use super::kubernetes::{ClusterState, cluster_state, pod_serves};
+use super::kubernetes::{ClusterState, pod_serves};
 use super::manager::{member, registry};
 use super::quorum::{configuration, is_running, running, voters};
 use super::roles::{all_held, hold, lacks_master, with_role};
@@ -125,7 +125,7 @@ fn for_probe(world: &World<Ha>) -> Option<Intervention> {
     let probe = deployment.startup_probe.or(deployment.liveness_probe)?;
     let allowed_us = probe.initial_delay_us + u64::from(probe.failure_threshold) * probe.period_us;
     let is_stuck = deployment.startup_us? >= allowed_us
-        && matches!(cluster_state(world), Some((ClusterState::KilledByProbe(_, true), _)))
+        && matches!(crate::families::cluster_state(world), Some((ClusterState::KilledByProbe(_, true), _)))
         && !world.config().layout.service.apps.iter().any(|pod| pod_serves(world, *pod));
     is_stuck.then_some(Intervention::RelaxProbe)
 }

@@ -189,7 +189,7 @@ fn serves_some_writes(status: Option<measure::ServiceStatus>) -> bool {
 pub fn conditions_at(player: &Player) -> Vec<Condition> {
     let recorder = player.metrics_recorder();
     let Some(traffic) = recorder.tiers() else { return limit_of_pool(player).into_iter().collect() };
-    let mut found = conditions(player.world(), traffic);
+    let mut found = crate::families::conditions(player.world(), traffic);
     let is_up = recorder.status(player.now()).is_some_and(|status| status.level == Level::Up);
     if is_up && !tiers::has_queues(player.world()) {
         found.retain(|condition| condition.kind() != ConditionKind::Overload);

@@ -66,146 +66,168 @@ macro_rules! presets {
     };
 }
 
+const PRESETS: &[Preset] = presets![
+    Failover:
+        "crash"
+        "single-node"
+        "article-example"
+        "planned-switchover"
+        "failback"
+        "cold-standby"
+        "operator-at-night"
+        "redis-sentinel"
+        "no-failover-without-majority"
+        "random-failures";
+    Data:
+        "async-loss"
+        "silent-fallback"
+        "kafka-acks"
+        "redis-restart"
+        "power-loss"
+        "lost-disk"
+        "standby-reads"
+        "poison-write";
+    SplitBrain:
+        "split-brain"
+        "split-brain-prevented"
+        "clock-drift"
+        "frozen-lease"
+        "frozen-epoch"
+        "shared-storage"
+        "fence-race";
+    Detection:
+        "lost-heartbeats"
+        "phi-accrual"
+        "gray-failure"
+        "deep-checks"
+        "slow-machine"
+        "slow-disk"
+        "full-disk"
+        "bad-release";
+    Routing:
+        "two-proxies"
+        "dns-long-ttl"
+        "vip-hanging-connections";
+    Consensus:
+        "cluster-article"
+        "leader-crash"
+        "leader-crash-zookeeper"
+        "process-crash"
+        "majority-loss"
+        "force-new-cluster"
+        "four-members"
+        "change-members"
+        "change-members-zookeeper"
+        "leader-in-minority"
+        "stale-reads"
+        "no-stale-reads"
+        "split-votes"
+        "asymmetric-link"
+        "duplicate-writes"
+        "raft-by-hand"
+        "raft-figure-7"
+        "raft-figure-8"
+        "raft-without-election-restriction"
+        "raft-without-commit-rule"
+        "raft-without-saved-vote"
+        "raft-without-saved-log";
+    Workers:
+        "worker-crash"
+        "worker-crash-zookeeper"
+        "herd-effect"
+        "no-herd"
+        "lease-too-long"
+        "lease-too-short"
+        "manager-down"
+        "manager-full"
+        "rolling-restart-members"
+        "drain-and-join"
+        "expired-lease"
+        "expired-lease-no-token"
+        "no-copies"
+        "accept-loss"
+        "manager-lease"
+        "failsafe";
+    Pool:
+        "pool-crash"
+        "no-interruption"
+        "only-balancer"
+        "rolling-restart"
+        "gray-node"
+        "passive-ejection"
+        "panic-mode"
+        "flapping"
+        "slow-start"
+        "overload"
+        "overload-cascade"
+        "retry-budget";
+    Service:
+        "web-service"
+        "nginx-passive-check"
+        "vip-failover"
+        "vip-weight-too-small"
+        "vip-split-brain"
+        "stale-arp"
+        "stale-arp-prevented";
+    Overload:
+        "traffic-spike"
+        "traffic-spike-limited"
+        "slow-dependency"
+        "slow-dependency-bulkhead"
+        "retry-storm"
+        "retry-storm-breaker"
+        "cache-stampede"
+        "cache-stampede-coalesced";
+    Zones:
+        "one-zone"
+        "two-zones"
+        "three-zones"
+        "two-cities"
+        "active-active";
+    Kubernetes:
+        "kubernetes"
+        "kubernetes-node-failure"
+        "kubernetes-one-node"
+        "kubernetes-rollout"
+        "kubernetes-bad-release"
+        "kubernetes-slow-start"
+        "kubernetes-readiness"
+        "kubernetes-drain"
+        "kubernetes-control-plane";
+    Published:
+        "elections-lan-150-155"
+        "elections-lan-150-200"
+        "elections-lan-150-300"
+        "elections-lan-12-24"
+        "elections-wan-5-of-5"
+        "elections-wan-3-of-5";
+];
+
+/// The first scenarios, which are those of the topics on master-standby.
+static FIRST: [Preset; FIRST_COUNT] = *PRESETS.first_chunk().expect("they are among all");
+const FIRST_COUNT: usize = {
+    let mut count = 0;
+    while !matches!(PRESETS[count].topic, Topic::Consensus) {
+        count += 1;
+    }
+    count
+};
+
 /// Returns all built-in scenarios, grouped by topic in teaching order.
-#[expect(clippy::too_many_lines, reason = "one line for each scenario")]
 pub fn presets() -> &'static [Preset] {
-    const PRESETS: &[Preset] = presets![
-        Failover:
-            "crash"
-            "single-node"
-            "article-example"
-            "planned-switchover"
-            "failback"
-            "cold-standby"
-            "operator-at-night"
-            "redis-sentinel"
-            "no-failover-without-majority"
-            "random-failures";
-        Data:
-            "async-loss"
-            "silent-fallback"
-            "kafka-acks"
-            "redis-restart"
-            "power-loss"
-            "lost-disk"
-            "standby-reads"
-            "poison-write";
-        SplitBrain:
-            "split-brain"
-            "split-brain-prevented"
-            "clock-drift"
-            "frozen-lease"
-            "frozen-epoch"
-            "shared-storage"
-            "fence-race";
-        Detection:
-            "lost-heartbeats"
-            "phi-accrual"
-            "gray-failure"
-            "deep-checks"
-            "slow-machine"
-            "slow-disk"
-            "full-disk"
-            "bad-release";
-        Routing:
-            "two-proxies"
-            "dns-long-ttl"
-            "vip-hanging-connections";
-        Consensus:
-            "cluster-article"
-            "leader-crash"
-            "leader-crash-zookeeper"
-            "process-crash"
-            "majority-loss"
-            "force-new-cluster"
-            "four-members"
-            "change-members"
-            "change-members-zookeeper"
-            "leader-in-minority"
-            "stale-reads"
-            "no-stale-reads"
-            "split-votes"
-            "asymmetric-link"
-            "duplicate-writes"
-            "raft-by-hand"
-            "raft-figure-7"
-            "raft-figure-8"
-            "raft-without-election-restriction"
-            "raft-without-commit-rule"
-            "raft-without-saved-vote"
-            "raft-without-saved-log";
-        Workers:
-            "worker-crash"
-            "worker-crash-zookeeper"
-            "herd-effect"
-            "no-herd"
-            "lease-too-long"
-            "lease-too-short"
-            "manager-down"
-            "manager-full"
-            "rolling-restart-members"
-            "drain-and-join"
-            "expired-lease"
-            "expired-lease-no-token"
-            "no-copies"
-            "accept-loss"
-            "manager-lease"
-            "failsafe";
-        Pool:
-            "pool-crash"
-            "no-interruption"
-            "only-balancer"
-            "rolling-restart"
-            "gray-node"
-            "passive-ejection"
-            "panic-mode"
-            "flapping"
-            "slow-start"
-            "overload"
-            "overload-cascade"
-            "retry-budget";
-        Service:
-            "web-service"
-            "nginx-passive-check"
-            "vip-failover"
-            "vip-weight-too-small"
-            "vip-split-brain"
-            "stale-arp"
-            "stale-arp-prevented";
-        Overload:
-            "traffic-spike"
-            "traffic-spike-limited"
-            "slow-dependency"
-            "slow-dependency-bulkhead"
-            "retry-storm"
-            "retry-storm-breaker"
-            "cache-stampede"
-            "cache-stampede-coalesced";
-        Zones:
-            "one-zone"
-            "two-zones"
-            "three-zones"
-            "two-cities"
-            "active-active";
-        Kubernetes:
-            "kubernetes"
-            "kubernetes-node-failure"
-            "kubernetes-one-node"
-            "kubernetes-rollout"
-            "kubernetes-bad-release"
-            "kubernetes-slow-start"
-            "kubernetes-readiness"
-            "kubernetes-drain"
-            "kubernetes-control-plane";
-        Published:
-            "elections-lan-150-155"
-            "elections-lan-150-200"
-            "elections-lan-150-300"
-            "elections-lan-12-24"
-            "elections-wan-5-of-5"
-            "elections-wan-3-of-5";
-    ];
     PRESETS
+}
+
+/// The scenarios that aren't in the page's main module.
+pub mod later {
+    ha_lab_systems::on_demand! {
+        pub(super) fn presets() -> &'static [super::Preset] = super::presets;
+    }
+}
+
+/// Like [`presets`], for the page's main module. Until the others have been fetched, it has only the first ones.
+pub fn loaded_presets() -> &'static [Preset] {
+    if later::is_installed() { later::presets() } else { &FIRST }
 }
 
 /// Returns the built-in scenarios that have clients, and so a status and metrics. Those of the paper's Raft have none.
@@ -216,7 +238,7 @@ pub fn presets_with_clients() -> &'static [Preset] {
 
 /// Returns the built-in scenario with this name.
 pub fn preset(name: &str) -> Option<Preset> {
-    presets().iter().copied().find(|preset| preset.name == name)
+    loaded_presets().iter().copied().find(|preset| preset.name == name)
 }
 
 #[cfg(test)]

@@ -39,7 +39,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 use crate::player::{Player, Session, SessionError};
-use crate::scenario::{Scenario, Target, Text, parse_built_in, preset, presets, to_value};
+use crate::scenario::{Scenario, Target, Text, loaded_presets, parse_built_in, preset, to_value};
 
 /// The format version that is written.
 pub const VERSION: u64 = 1;
@@ -289,7 +289,8 @@ const EMPTY: &str = r#"{"version": 1}"#;
 /// Returns the built-in scenario with the same title and its name, or else the all-defaults scenario.
 fn find_base(scenario: &Scenario) -> (Option<&'static str>, Scenario) {
     let title = &scenario.title;
-    let candidates = presets().iter().filter(|preset| !title.en.is_empty() && preset.json.contains(title.en.as_str()));
+    let candidates =
+        loaded_presets().iter().filter(|preset| !title.en.is_empty() && preset.json.contains(title.en.as_str()));
     let mut found = candidates.map(|preset| (Some(preset.name), preset.scenario()));
     found.find(|(_, built_in)| built_in.title == *title).unwrap_or_else(|| (None, parse_built_in(EMPTY)))
 }

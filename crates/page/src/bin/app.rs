@@ -25,12 +25,24 @@ mod split {
 
     async fn fetch(group: Group) -> Option<Features> {
         match group {
+            Group::Menus => menus().await.ok(),
+            Group::Families => families().await.ok(),
             Group::Embed => embed().await.ok(),
             Group::Tools => tools().await.ok(),
             Group::Pages => pages().await.ok(),
             Group::Code => code().await.ok(),
             Group::Sequence => sequence().await.ok(),
         }
+    }
+
+    #[wasm_split(menus, fallible)]
+    fn menus() -> Result<Features, SplitLoaderError> {
+        Ok(Features::MENUS)
+    }
+
+    #[wasm_split(families, fallible)]
+    fn families() -> Result<Features, SplitLoaderError> {
+        Ok(Features::FAMILIES)
     }
 
     #[wasm_split(embed, fallible)]

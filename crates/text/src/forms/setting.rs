@@ -5,7 +5,7 @@ use ha_lab_systems::ha::options::{FieldType, Unit};
 use ha_lab_systems::ha::service::Tier;
 
 use crate::stage::tiers;
-use crate::{Label, Lang, about, length, option, ppm};
+use crate::{Label, Lang, about, length, ppm};
 
 /// Returns the name of the tier that a setting concerns. For a call to the cache, that is the cache.
 pub fn subject(lang: Lang, setting: Setting) -> &'static str {
@@ -13,13 +13,16 @@ pub fn subject(lang: Lang, setting: Setting) -> &'static str {
     tiers::tier(lang, side.unwrap_or(setting.tier()))
 }
 
-/// Returns a setting's own label.
+ha_lab_systems::on_demand! {
+    fn option(lang: Lang, part: &str, field: &str) -> Option<Label> = crate::option;
+}
+
+/// Returns a setting's own label. Until the page has fetched the labels, that is its name in the scenario.
 pub fn label(lang: Lang, setting: Setting) -> Label {
     let (parent, field) = (setting.path().rsplit('.').nth(1).unwrap_or_default(), setting.field().name);
     let field = if field == "retry_budget" { "budget" } else { field };
-    option(lang, parent, &format!("has_{field}"))
-        .or_else(|| option(lang, parent, field))
-        .unwrap_or(Label { name: field, explain: "" })
+    let find = |field: &str| is_installed().then(|| option(lang, parent, field))?;
+    find(&format!("has_{field}")).or_else(|| find(field)).unwrap_or(Label { name: field, explain: "" })
 }
 
 /// Returns a setting's name, after that of its feature: "Bulkhead › Concurrent calls".

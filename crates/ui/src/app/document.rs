@@ -85,7 +85,7 @@ fn is_ready(lab: &Lab) -> bool {
         return false;
     }
     if lab.is_embedded() {
-        return !lab.is_seeking();
+        return !lab.is_seeking() && !lab.awaits_families();
     }
     let world = lab.player().world();
     // A link or a lesson step can open paused in the middle of an election.

@@ -1,6 +1,6 @@
 //! Applying effects.
 
-use ha_lab_engine::scenario::{Scenario, parse, presets};
+use ha_lab_engine::scenario::{Scenario, loaded_presets, parse};
 use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_text::guessed_encoding;
 
@@ -75,7 +75,7 @@ impl App {
             Effect::Build(scenario) => self.build(scenario),
             Effect::LoadUndoably(scenario, title) => self.load_undoably(*scenario, title),
             Effect::LoadBuiltin(index) => {
-                if let Some(scenario) = presets().get(index).and_then(|builtin| parse(builtin.json).ok()) {
+                if let Some(scenario) = loaded_presets().get(index).and_then(|builtin| parse(builtin.json).ok()) {
                     self.navigate(|lab| lab.open_scenario(scenario));
                 }
             }

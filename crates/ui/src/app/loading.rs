@@ -9,20 +9,22 @@ use yew::Callback;
 
 use super::{App, Msg, needs};
 use crate::browser::{self, BusyControl};
-use crate::core::{Effect, Lab, Loading, Page};
-use crate::features::{Features, Group};
+use crate::core::{Effect, Event, Lab, Loading, Page, Registry};
+use crate::features::{self, Features, Group};
 
 /// A function that fetches a group's code. Its result is `None` if that fails.
 pub type Fetch = fn(Group) -> Pin<Box<dyn Future<Output = Option<Features>>>>;
 
 /// The groups that are fetched before they are needed, unless the lab is embedded.
-const PREFETCHED: [Group; 2] = [Group::Tools, Group::Pages];
+const PREFETCHED: [Group; 4] = [Group::Menus, Group::Families, Group::Tools, Group::Pages];
 /// The maximum number of postponed effects. Beyond it, the oldest is dropped.
 const MAX_POSTPONED: usize = 32;
 
 /// The [`Fetch`] of a program that is built in one piece.
 pub fn linked(group: Group) -> Pin<Box<dyn Future<Output = Option<Features>>>> {
     Box::pin(std::future::ready(Some(match group {
+        Group::Menus => Features::MENUS,
+        Group::Families => Features::FAMILIES,
         Group::Embed => Features::EMBED,
         Group::Tools => Features::TOOLS,
         Group::Pages => Features::PAGES,
@@ -44,7 +46,9 @@ enum State {
 pub struct Loader {
     fetch: Fetch,
     send: Callback<Msg>,
-    states: [State; 5],
+    states: [State; Group::COUNT],
+    /// The groups that have arrived before the lab has its run, or `None` once it has.
+    unregistered: Option<Vec<Features>>,
     /// The groups that the postponed address needs.
     for_address: Vec<Group>,
     postponed: Vec<(Group, Effect)>,
@@ -56,7 +60,29 @@ pub struct Loader {
 impl Loader {
     pub fn new(fetch: Fetch, send: Callback<Msg>) -> Self {
         let (states, for_address, postponed) = Default::default();
-        Self { fetch, send, states, for_address, postponed, control: BusyControl::new(), is_incomplete: false }
+        Self {
+            fetch,
+            send,
+            states,
+            unregistered: Some(Vec::new()),
+            for_address,
+            postponed,
+            control: BusyControl::new(),
+            is_incomplete: false,
+        }
+    }
+
+    /// Whether the features have been registered.
+    pub fn has_registered(&self) -> bool {
+        self.unregistered.is_none()
+    }
+
+    /// Registers the features of the main module, and of the groups that have arrived. Later ones are registered as they arrive.
+    pub fn register(&mut self, registry: &mut Registry, lab: &Lab) {
+        features::register_main(registry, lab);
+        for features in self.unregistered.take().unwrap_or_default() {
+            features.register(registry, lab);
+        }
     }
 
     /// Postpones the address if one of the groups that it needs is missing, and returns whether it did.
@@ -159,7 +185,11 @@ impl App {
         loader.states[group as usize] = if features.is_some() { State::Loaded } else { State::Failed };
         let Some(features) = features else { return };
         let was_waiting = self.lab.lacks_interpreter();
-        features.register(&mut self.features, &self.lab);
+        features.install();
+        match &mut loader.unregistered {
+            Some(waiting) => waiting.push(features),
+            None => features.register(&mut self.features, &self.lab),
+        }
         if was_waiting && !self.lab.lacks_interpreter() {
             self.lab.rebuild_run();
         }
@@ -167,6 +197,7 @@ impl App {
         if loader.for_address.contains(&group) {
             self.read_address();
         }
+        self.publish(&Event::GroupLoaded);
         self.apply_all(due.into_iter().map(|(_, effect)| effect).collect());
     }
 }

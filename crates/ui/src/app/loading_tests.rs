@@ -2,6 +2,11 @@
 
 use std::cell::{Cell, RefCell};
 
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::{Action, Scenario, SilenceLimit, Target, presets};
+use ha_lab_engine::snapshot::Snapshot;
+use ha_lab_sim::SimTime;
+
 use super::headless::Headless;
 use super::linked;
 use crate::browser;
@@ -116,4 +121,62 @@ fn pasted_text_waits_for_its_parser() {
     page.click("scenario-open");
     reconnect(&mut page);
     page.assert_says("scenario-open", "Mine");
+}
+
+#[test]
+fn the_keys_for_preloading_mark_the_scenarios_of_other_families() {
+    let keys = include_str!("../../../../assets/family-keys.txt");
+    for preset in presets() {
+        let has_key = keys.lines().any(|key| preset.json.contains(&format!("\"{key}\":")));
+        assert_eq!(has_key, !preset.scenario().is_master_standby(), "{}", preset.name);
+    }
+}
+
+#[test]
+fn the_main_module_alone_plays_every_master_standby_scenario() {
+    for preset in presets().iter().filter(|preset| preset.scenario().is_master_standby()) {
+        let link = Snapshot::of(&Player::new(preset.scenario())).to_link();
+        let mut page = offline(&format!("?lang=en#m={link}"));
+        page.apply(Effect::Act(Action::MachineCrash { on: Target::Node(0) }));
+        page.apply(Effect::TogglePlay);
+        page.wait_ms(2_000);
+        for at_s in [12, 25, 45] {
+            page.apply(Effect::Seek(SimTime::from_us(at_s * 1_000_000)));
+            page.wait_ms(300);
+            assert!(page.has("stage") && !page.has("loading"), "{}", preset.name);
+        }
+        ha_lab_engine::families::install();
+    }
+}
+
+#[test]
+fn a_link_to_another_family_waits_for_its_code() {
+    let mut page = offline("?lang=en&scenario=web-service&at=5s");
+    assert!(page.has("loading") && !page.has("stage"));
+    assert_eq!(ATTEMPTS.take()[0], (Group::Families, 0));
+    reconnect(&mut page);
+    assert!(page.lab().player().scenario().is_service() && page.has("stage") && !page.has("loading"));
+}
+
+#[test]
+fn undo_waits_for_the_family_that_it_returns_to() {
+    let mut page = Headless::open_simple("?lang=en&scenario=leader-crash");
+    page.click("kill-0");
+    page.apply(Effect::Load(Box::default()));
+    page.hide();
+    let mut page = offline(&format!("?lang=en{}", browser::hash()));
+    page.apply(Effect::Undo);
+    assert!(page.has("loading") && page.lab().player().scenario().is_master_standby());
+    reconnect(&mut page);
+    assert!(page.lab().player().scenario().shape().has_ensemble());
+}
+
+#[test]
+fn the_first_screen_has_its_quick_setting_before_the_menus() {
+    let mut page = offline("?lang=en");
+    page.assert_says("quick-0", "10 s");
+    page.apply(Effect::Publish(Event::QuickSettingChosen(0, 0)));
+    assert_eq!(*page.lab().player().scenario(), Scenario::default());
+    reconnect(&mut page);
+    assert_eq!(page.lab().player().scenario().config(0).nodes.detection.limit, SilenceLimit::Missed { heartbeats: 1 });
 }

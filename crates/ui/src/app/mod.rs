@@ -33,7 +33,7 @@ use yew::{Callback, Component, Context, Html, Properties};
 pub use self::loading::{Fetch, linked};
 use crate::browser::{self, store};
 use crate::core::{Dialog, Effect, Envelope, Event, Lab, Page, Registry, Slot};
-use crate::features::{self, Features, Group};
+use crate::features::{Features, Group};
 
 /// The application.
 pub struct App {
@@ -124,13 +124,8 @@ impl App {
     /// Starts the app. Whatever `send` receives must be passed to [`Self::handle`].
     fn new(fetch: Fetch, send: &Callback<Msg>) -> Self {
         store::start(unless_panicked(send.reform(|()| Msg::SaveDue)));
-        let is_embedded = browser::root().has_attribute("data-embed");
-        let (mut lab, restored) = if is_embedded { (startup::embedded_lab(), None) } else { startup::lab() };
-        let (effects, address) = (send.reform(Msg::Effect), address::AddressBar::new(restored));
-        session::restore_replaced(&mut lab, address.is_from_link());
-        session::offer_last_run(&mut lab);
-        let mut features = Registry::new(send.reform(Msg::Feature), effects.clone());
-        features::register_main(&mut features, &lab);
+        let (lab, effects) = (startup::waiting_lab(), send.reform(Msg::Effect));
+        let features = Registry::new(send.reform(Msg::Feature), effects.clone());
         let mut app = Self {
             document: document::Document::new(&lab),
             lab,
@@ -138,7 +133,7 @@ impl App {
             effects,
             loader: loading::Loader::new(fetch, send.clone()),
             frames: frame::FrameLoop::new(send.reform(Msg::Frame)),
-            address,
+            address: address::AddressBar::default(),
             session: session::SavedSession::default(),
             measured: None,
         };
@@ -198,8 +193,27 @@ impl App {
         slots.top(Slot::Page).unwrap_or_else(|| page::view(&self.lab, &self.effects, slots))
     }
 
+    /// Gives the lab the run of this visit, and starts the features.
+    fn restore(&mut self) {
+        let mut restored = None;
+        if !self.lab.is_embedded() {
+            (self.lab, restored) = startup::lab(self.lab.lang(), *self.lab.env());
+        }
+        self.address = address::AddressBar::new(restored);
+        session::restore_replaced(&mut self.lab, self.address.is_from_link());
+        session::offer_last_run(&mut self.lab);
+        self.loader.register(&mut self.features, &self.lab);
+        self.measured = None;
+    }
+
     /// Opens the snapshot and the page that the address leads to, as soon as their code has arrived.
     fn read_address(&mut self) {
+        if !self.loader.has_registered() {
+            if self.loader.postpones_address(needs::of_address(&self.lab)) {
+                return;
+            }
+            self.restore();
+        }
         if self.loader.postpones_address(needs::of_address(&self.lab)) {
             return;
         }

@@ -1,7 +1,9 @@
 //! Which [`Group`] an effect, the address or the current view needs.
 
+use ha_lab_engine::families;
 use ha_lab_engine::lesson::LINK_PREFIX;
-use ha_lab_engine::snapshot::{ComparedRun, unpack};
+use ha_lab_engine::scenario::{Action, Scenario, loaded_presets};
+use ha_lab_engine::snapshot::{ComparedRun, Snapshot, SnapshotError, unpack};
 use serde_json::Value;
 
 use super::session;
@@ -12,9 +14,17 @@ use crate::features::{Group, LESSON_FIELDS, LESSON_KEYS, LEVEL_FIELD};
 /// Returns the group without which an effect can't be applied.
 pub fn of_effect(effect: &Effect, lab: &Lab) -> Option<Group> {
     match effect {
-        Effect::Open(Dialog::Scenarios | Dialog::Faults(_) | Dialog::Split | Dialog::Description)
+        _ if !families::is_installed() && opens_other_family(effect, lab) => Some(Group::Families),
+        Effect::Open(Dialog::Split | Dialog::Description) => None,
+        Effect::Open(Dialog::Scenarios | Dialog::Faults(_))
         | Effect::ToggleMenu(Menu::Machine(_))
-        | Effect::Publish(Event::SystemChanged(_)) => None,
+        | Effect::Publish(Event::SystemChanged(_) | Event::NodeRequested | Event::QuickSettingChosen(..))
+        // These show a sentence of the log.
+        | Effect::StepForward(_)
+        | Effect::StepBack(_)
+        | Effect::Act(Action::DropMessage { .. } | Action::FireTimer { .. }) => Some(Group::Menus),
+        // Your systems follows the edits.
+        Effect::Undo | Effect::Redo if lab.kept_scenarios().next().is_some() => Some(Group::Menus),
         Effect::Open(Dialog::Import)
         | Effect::Publish(
             Event::ConfigurationOpened(_)
@@ -42,6 +52,33 @@ pub fn of_effect(effect: &Effect, lab: &Lab) -> Option<Group> {
     }
 }
 
+/// Whether an effect may start a system that the main module can't run.
+fn opens_other_family(effect: &Effect, lab: &Lab) -> bool {
+    let is_other = |scenario: &Scenario| !scenario.is_master_standby();
+    match effect {
+        Effect::Load(scenario)
+        | Effect::Build(scenario)
+        | Effect::LoadUndoably(scenario, _)
+        | Effect::Reconfigure(scenario) => is_other(scenario),
+        Effect::LoadBuiltin(index) => loaded_presets().get(*index).is_none_or(|preset| is_other(&preset.scenario())),
+        Effect::OpenSnapshot(snapshot, _) => is_other(&snapshot.session.scenario),
+        Effect::StartExcursion(excursion) => is_other(&excursion.scenario),
+        Effect::Undo | Effect::Redo | Effect::EndExcursion => lab.kept_scenarios().any(is_other),
+        _ => false,
+    }
+}
+
+/// Whether the address, or at startup a saved session, has a system that the main module can't run or doesn't know.
+fn names_other_family(is_startup: bool) -> bool {
+    let requested =
+        request::encoded_in_address().map(|encoded| Snapshot::from_link(&encoded)).or_else(request::from_query);
+    let is_requested = match requested {
+        Some(Ok(snapshot)) => !snapshot.session.scenario.is_master_standby(),
+        other => matches!(other, Some(Err(SnapshotError::Unknown(_)))),
+    };
+    is_requested || is_startup && session::all_stored().any(|session| !session.scenario.is_master_standby())
+}
+
 /// Returns the groups without which the address can't be opened. The query and the tab's lesson count only at startup.
 pub fn of_address(lab: &Lab) -> Vec<Group> {
     if lab.is_small_frame() {
@@ -55,10 +92,12 @@ pub fn of_address(lab: &Lab) -> Vec<Group> {
         || is_startup && LESSON_KEYS.iter().any(|key| Store::Tab.get(key).is_some());
     let has_saved_twin = is_startup && session::twin().is_some();
     let needs = [
+        (Group::Menus, lab.is_embedded() || is_startup && session::has_unlisted()),
+        (Group::Families, !families::is_installed() && names_other_family(is_startup)),
         (Group::Embed, lab.is_embedded()),
         (Group::Tools, lab.is_embedded() || has_lesson || is_comparison_or_hand_in() || has_saved_twin),
         (Group::Pages, Page::from_hash(&hash) != Page::Lab || hash.is_empty() && has_field("drill")),
-        (Group::Code, is_startup && of_run(lab).is_some() || hash.is_empty() && has_field(LEVEL_FIELD)),
+        (Group::Code, is_startup && of_run(lab) == Some(Group::Code) || hash.is_empty() && has_field(LEVEL_FIELD)),
     ];
     needs.into_iter().filter_map(|(group, is_needed)| is_needed.then_some(group)).collect()
 }
@@ -83,5 +122,8 @@ pub fn of_view(lab: &Lab) -> Option<Group> {
 /// Returns the group without which the run can't play or be shown. A file, a typed text or an embedding page may bring
 /// a script at any time.
 pub fn of_run(lab: &Lab) -> Option<Group> {
+    if lab.awaits_families() {
+        return Some(Group::Families);
+    }
     (lab.has_script() || !lab.has_service()).then_some(Group::Code)
 }

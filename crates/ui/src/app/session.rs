@@ -283,6 +283,17 @@ fn numbers(text: &str) -> Option<[u32; 3]> {
     numbers.ok()?.try_into().ok()
 }
 
+/// Returns the sessions that this tab has saved, or that an earlier release has saved for all tabs.
+pub fn all_stored() -> impl Iterator<Item = Session> {
+    let shared = Store::Local.get(SESSION).and_then(|text| Session::from_json(&text).ok());
+    [SESSION, SUSPENDED, BEFORE_LESSON].into_iter().filter_map(stored).chain(shared)
+}
+
+/// Whether a session has yet to be offered to Your systems.
+pub fn has_unlisted() -> bool {
+    Store::Tab.get(LISTED).is_none() && all_stored().next().is_some()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -47,15 +47,17 @@ impl Start {
 }
 
 /// Returns the lab for this visit, and the view state that is left to restore.
-pub fn lab() -> (Lab, Option<Restored>) {
+pub fn lab(lang: Lang, env: Environment) -> (Lab, Option<Restored>) {
     let start = match address::requested() {
         Some(Ok(snapshot)) => Some(Start::at(snapshot)),
         _ => session::load(),
     };
-    let Some(Start { mut player, to, hash, pace, suspended, restored }) = start else { return (default_lab(), None) };
+    let Some(Start { mut player, to, hash, pace, suspended, restored }) = start else {
+        return (default_lab(lang, env), None);
+    };
     // Each player seeks before the first render, so that the machines have their roles.
     player.seek(player.now());
-    let mut lab = Lab::new(player, pace, language(), environment());
+    let mut lab = Lab::new(player, pace, lang, env);
     if restored.as_ref().is_some_and(|restored| restored.is_link) {
         lab.seek_in_background(to, hash);
     } else {
@@ -65,21 +67,21 @@ pub fn lab() -> (Lab, Option<Restored>) {
     (lab, restored)
 }
 
-/// Returns the paused lab in which the embed feature opens what the address requests.
-pub fn embedded_lab() -> Lab {
-    let mut lab = default_lab();
+/// Returns the paused lab that stands in until the code for this visit has arrived. An embedded lab opens its run in this one.
+pub fn waiting_lab() -> Lab {
+    let mut lab = default_lab(language(), environment());
     lab.pause();
     lab.set_speed(lab.pace().speed_permille);
     lab
 }
 
-fn default_lab() -> Lab {
+fn default_lab(lang: Lang, env: Environment) -> Lab {
     let scenario = Scenario::default();
     let pace = Pace::new(scenario.view.speed_permille).or_auto();
     let mut player = Player::new(scenario);
     // `assets/opening.js` repeats the click as soon as the lab is ready.
     player.seek(if browser::root().has_attribute("data-early-kill") { EARLY_KILL } else { SimTime::ZERO });
-    Lab::new(player, pace, language(), environment())
+    Lab::new(player, pace, lang, env)
 }
 
 fn language() -> Lang {

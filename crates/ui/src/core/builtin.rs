@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 
 use ha_lab_engine::player::Session;
-use ha_lab_engine::scenario::{Scenario, parse, preset, presets};
+use ha_lab_engine::scenario::{Scenario, loaded_presets, parse, preset, presets};
 use ha_lab_engine::snapshot::base_preset;
 
 /// Returns all built-in scenarios, in the order of [`presets`].
@@ -12,9 +12,9 @@ pub fn builtin_scenarios() -> &'static [Scenario] {
     PARSED.get_or_init(|| presets().iter().filter_map(|preset| parse(preset.json).ok()).collect())
 }
 
-/// Returns the index of the built-in scenario with this name.
+/// Returns the index of the built-in scenario with this name, if the page has fetched it.
 pub fn builtin_index(name: &str) -> Option<usize> {
-    presets().iter().position(|preset| preset.name == name)
+    loaded_presets().iter().position(|preset| preset.name == name)
 }
 
 /// Whether a session is the default scenario or a built-in one, without changes or actions.

@@ -42,7 +42,7 @@ impl Lab {
         if let Some(record) =
             new.find(|record| matches!(&record.event, Event::Fault { fault, .. } if is_momentary(fault)))
         {
-            self.notify(ha_lab_text::event(self.lang, &record.event, &self.names));
+            self.notify(super::log::sentence(self.lang, &record.event, &self.names));
         }
     }
 }

@@ -4,6 +4,7 @@ mod stored;
 
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::Action;
+use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{self as i18n, Names};
 use ha_lab_view::edit::{Change, Edit};
@@ -23,6 +24,14 @@ pub(super) struct Edits {
 }
 
 impl Edits {
+    /// Returns the scenarios that undo and redo lead to.
+    pub fn scenarios(&self) -> impl Iterator<Item = &Scenario> {
+        self.done.iter().chain(&self.undone).filter_map(|record| match &record.inverse {
+            Change::Run(session) => Some(&session.scenario),
+            Change::Names(_) => None,
+        })
+    }
+
     fn push(&mut self, record: Record) {
         self.undone.clear();
         if self.done.len() == MAX_EDITS {

@@ -204,6 +204,8 @@ pub enum Event {
     Saving,
     /// Another tab may have stored something.
     StoredElsewhere,
+    /// A group of features has arrived.
+    GroupLoaded,
     /// The page is about to be unloaded.
     Leaving,
 
@@ -253,6 +255,10 @@ pub enum Event {
     ConfigurationPasted(Rc<str>),
     /// A lesson's step shows this model in the calculator.
     ModelShown(CalculatorModel),
+    /// The user wants another node.
+    NodeRequested,
+    /// The user chose a quick setting's value, by the setting's index and its own.
+    QuickSettingChosen(usize, usize),
     /// The user wants the manager with this name.
     ManagerChosen(ManagerProduct),
     /// The user wants to calculate this architecture.

@@ -179,6 +179,8 @@ pub enum Slot {
     Caption,
     /// List: the controls in the row below the picture.
     StageTools,
+    /// The quick settings among those.
+    QuickSettings,
     /// List: the items in the menu that opens from a machine's name.
     MachineMenu(MachineId),
     /// List: the items of another menu on the stage.

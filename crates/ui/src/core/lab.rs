@@ -94,6 +94,7 @@ pub struct Lab {
     pub(super) loading: Option<Loading>,
     pub(super) loading_chapter: Option<Loading>,
     pub(super) has_started: bool,
+    pub(super) awaits_families: bool,
 
     pub(super) dirty: bool,
     /// Events that the app has yet to publish.
@@ -202,6 +203,7 @@ impl Lab {
             loading: None,
             loading_chapter: None,
             has_started: false,
+            awaits_families: false,
             dirty: true,
             events: Vec::new(),
             player,

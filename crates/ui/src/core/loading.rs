@@ -30,6 +30,15 @@ impl Lab {
         self.has_started
     }
 
+    /// Whether an embedded lab has been asked for a system whose code hasn't arrived.
+    pub fn awaits_families(&self) -> bool {
+        self.awaits_families
+    }
+
+    pub fn await_families(&mut self, is_waiting: bool) {
+        self.awaits_families = is_waiting;
+    }
+
     /// Whether the run, or the one beside it, has a program of the user's.
     pub fn has_script(&self) -> bool {
         self.player.scenario().script().is_some() || self.twin.as_ref().is_some_and(|twin| twin.lab.has_script())

@@ -15,6 +15,7 @@ mod lab;
 mod layout;
 mod links;
 mod loading;
+pub mod log;
 pub mod migrations;
 mod navigation;
 mod notice;

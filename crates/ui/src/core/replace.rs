@@ -31,6 +31,11 @@ impl Lab {
         self.before_lesson().or(self.suspended.as_deref()).cloned().or_else(current)
     }
 
+    /// Returns the scenarios that undo, redo and the end of an excursion can return to.
+    pub fn kept_scenarios(&self) -> impl Iterator<Item = &Scenario> {
+        self.edits.scenarios().chain(self.suspended.iter().map(|session| &session.scenario))
+    }
+
     /// Takes the user's run: the current one, or the one from before an excursion.
     fn set_aside(&mut self) -> SetAside {
         match self.suspended.take() {

@@ -68,7 +68,7 @@ impl Lab {
         let player = &self.player;
         let recent = player.recent_events().rev().take_while(|record| record.at == player.now());
         let shown: Vec<_> = recent.filter(|record| is_shown(player, record)).collect();
-        let text = |record: &&RecordedEvent| ha_lab_text::event(self.lang, &record.event, &self.names);
+        let text = |record: &&RecordedEvent| super::log::sentence(self.lang, &record.event, &self.names);
         let texts: Vec<_> = shown.iter().rev().take(MAX_LISTED).map(text).collect();
         if texts.is_empty() { self.dismiss() } else { self.notify(texts.join(" ")) }
     }

@@ -42,6 +42,9 @@ mod weak_spots;
 mod why;
 mod years;
 
+use ha_lab_engine::scenario::install_presets;
+use ha_lab_view::stage::reduced;
+
 pub use self::code::LEVEL_FIELD;
 pub use self::lessons::{
     EDITING_KEY, QUERY_FIELDS as LESSON_FIELDS, TAB_KEYS as LESSON_KEYS, query_after_move as lesson_query,
@@ -52,6 +55,10 @@ use crate::core::{Lab, Registry};
 /// Features that are fetched together, after the main module. `docs/contributing/build.md` explains the choice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Group {
+    /// The menus, the list of scenarios, the quick settings and the log's sentences.
+    Menus,
+    /// All systems but master-standby, with their stages and built-in scenarios.
+    Families,
     /// The frame and the API of an embedded lab.
     Embed,
     /// The side panel's tabs, the dialogs and the course.
@@ -64,25 +71,54 @@ pub enum Group {
     Sequence,
 }
 
+impl Group {
+    /// The number of groups.
+    pub(crate) const COUNT: usize = Self::Sequence as usize + 1;
+}
+
 /// The code of a [`Group`]. A module that names one of these constants contains that code.
 #[derive(Clone, Copy)]
-pub struct Features(fn(&mut Registry, &Lab));
+pub struct Features {
+    /// What makes the main module's [on-demand functions](ha_lab_systems::on_demand!) work.
+    installers: &'static [fn()],
+    register: fn(&mut Registry, &Lab),
+}
 
 impl Features {
+    /// The code of [`Group::Menus`].
+    pub const MENUS: Self = Self { installers: &[install_texts, install_presets], register: register::<MENUS> };
+    /// The code of [`Group::Families`].
+    pub const FAMILIES: Self = Self { installers: &[install_families], register: |_, _| {} };
     /// The code of [`Group::Embed`].
-    pub const EMBED: Self = Self(register::<EMBED>);
-    /// The code of [`Group::Tools`].
-    pub const TOOLS: Self = Self(register::<TOOLS>);
-    /// The code of [`Group::Pages`].
-    pub const PAGES: Self = Self(register::<PAGES>);
+    pub const EMBED: Self = Self { installers: &[install_texts, reduced::later::install], register: register::<EMBED> };
+    /// The code of [`Group::Tools`]. Its features run any system.
+    pub const TOOLS: Self = Self { installers: EVERYTHING, register: register::<TOOLS> };
+    /// The code of [`Group::Pages`]. Its features run any system.
+    pub const PAGES: Self = Self { installers: EVERYTHING, register: register::<PAGES> };
     /// The code of [`Group::Code`].
-    pub const CODE: Self = Self(register::<CODE>);
+    pub const CODE: Self = Self { installers: &[], register: register::<CODE> };
     /// The code of [`Group::Sequence`].
-    pub const SEQUENCE: Self = Self(register::<SEQUENCE>);
+    pub const SEQUENCE: Self = Self { installers: &[], register: register::<SEQUENCE> };
+
+    pub(crate) fn install(self) {
+        self.installers.iter().for_each(|install| install());
+    }
 
     pub(crate) fn register(self, features: &mut Registry, lab: &Lab) {
-        self.0(features, lab);
+        (self.register)(features, lab);
     }
+}
+
+const EVERYTHING: &[fn()] = &[install_texts, install_families, reduced::later::install];
+
+fn install_texts() {
+    crate::core::log::install();
+    ha_lab_text::forms::setting::install();
+}
+
+fn install_families() {
+    ha_lab_view::families::install();
+    stage::families::install();
 }
 
 /// Registers the features of the main module.
@@ -101,6 +137,7 @@ const TOOLS: u8 = 3;
 const PAGES: u8 = 4;
 const CODE: u8 = 5;
 const SEQUENCE: u8 = 6;
+const MENUS: u8 = 7;
 
 /// Defines `register`, which registers one set. The set is a constant, so that no instance refers to another set's code.
 macro_rules! features {
@@ -130,13 +167,16 @@ features! {
     TOOLS: metrics::Metrics,
     STAGE: timeline::Timeline,
     TOOLS: glossary::Glossary,
-    LAB: scenarios::Scenarios,
+    LAB: scenarios::Transfer,
+    MENUS: scenarios::Scenarios,
     TOOLS: scenarios::FileOpener,
     TOOLS: scenarios::Thumbnails,
     TOOLS: search::Search,
     TOOLS: compare::Compare,
-    LAB: faults::Faults,
-    LAB: edit::Editor,
+    LAB: faults::FaultsButton,
+    MENUS: faults::Faults,
+    MENUS: edit::Editor,
+    LAB: edit::Controls,
     LAB: manager_switch::Buttons,
     TOOLS: manager_switch::Switcher,
     LAB: builder::BuildButton,

@@ -20,7 +20,7 @@ use ha_lab_text::{Lang, carried_over, edit, expected_of_field, location, should_
 pub use names::rename;
 pub use nodes::{Addition, add_action, add_label, add_node, membership_change, remove_node};
 pub(crate) use quick::quick_names;
-pub use quick::{QuickSetting, quick_settings};
+pub use quick::{QuickSelect, QuickSetting, quick_settings};
 pub(crate) use renumber::forget_missing_machines;
 
 /// How long before a fault its replay starts.

@@ -4,7 +4,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::products::overview;
 use ha_lab_engine::scenario::{Scenario, parse, to_value};
 use ha_lab_systems::ha::manager::registry::ttl_us;
-use ha_lab_text::{Lang, edit, length};
+use ha_lab_text::{Lang, Options, edit, length};
 use serde_json::{Value, json};
 
 use super::Edit;
@@ -26,6 +26,28 @@ pub struct QuickSetting {
     pub choices: Vec<(String, Scenario)>,
     /// The index of the current value.
     pub selected: usize,
+}
+
+/// What the page shows of a [`QuickSetting`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct QuickSelect {
+    /// The label.
+    pub name: &'static str,
+    /// A one-sentence explanation.
+    pub explain: &'static str,
+    /// The name of each value.
+    pub values: Vec<String>,
+    /// The index of the current value.
+    pub selected: usize,
+}
+
+impl QuickSelect {
+    /// Returns the first quick setting of the default scenario, without the code and the labels of the settings form.
+    pub fn of_first_screen(lang: Lang) -> Self {
+        let explain = if lang == Lang::En { Options::EN.missed.explain } else { Options::ZH.missed.explain };
+        let values = [1, 2, 3, 5, 10].map(|seconds| length(lang, seconds * 1_000_000)).into();
+        Self { name: lang.edit().failure_timeout, explain, values, selected: 2 }
+    }
 }
 
 /// A field that may be a quick setting.
@@ -157,6 +179,12 @@ pub(super) fn on_pages(scenario: &Scenario, pages: &[Page], lang: Lang) -> Vec<Q
 }
 
 impl QuickSetting {
+    /// Returns what the page shows of it.
+    pub fn to_select(&self) -> QuickSelect {
+        let values = self.choices.iter().map(|(name, _)| name.clone()).collect();
+        QuickSelect { name: self.name, explain: self.explain, values, selected: self.selected }
+    }
+
     /// Returns the edit that selects the value with this index, unless it is selected.
     pub fn select(&self, index: usize, player: &Player, lang: Lang) -> Option<Edit> {
         let (value, scenario) = self.choices.get(index).filter(|_| index != self.selected)?;

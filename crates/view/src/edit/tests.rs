@@ -206,3 +206,10 @@ fn members_and_workers_leave_and_return_while_the_system_runs() {
     }
     assert_eq!(membership_change(&Player::new(Scenario::default()), MachineId::from_index(1)), None);
 }
+
+#[test]
+fn the_first_screen_has_the_first_quick_setting_of_the_default_scenario() {
+    for lang in Lang::ALL {
+        assert_eq!(QuickSelect::of_first_screen(lang), quick_settings(&Scenario::default(), lang)[0].to_select());
+    }
+}

@@ -83,7 +83,7 @@ fn own_facts(player: &Player, machine: MachineId, process: &Node, names: &Names,
         }
     }
     if let Some(app) = process.app() {
-        facts.extend(app.next_hop().map(|to| (t.writes_to, names.name(lang, to))));
+        facts.extend(process.write_target(0).map(|to| (t.writes_to, names.name(lang, to))));
         let can_be_read_only =
             world.config().service.as_ref().and_then(|service| service.app.fallbacks.read_only_us).is_some();
         facts.extend(can_be_read_only.then(|| (t.read_only, yes_or_no(app.is_read_only()))));

@@ -12,7 +12,7 @@ use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
 use ha_lab_text::playback::caption::{Caption, Impact, Situation, Step};
 
 use crate::data::news;
-use crate::stage::manager::news::of_shards;
+use crate::families;
 
 /// The caption and the failover's progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,7 +54,10 @@ impl Narration {
             has_earlier_loss,
             ..
         } = Assessment::of(player);
-        let (recorder, shards) = (player.metrics_recorder(), of_shards(player, &situation));
+        let (recorder, shards) = (
+            player.metrics_recorder(),
+            families::of_system(player.world().config()).find_map(|it| it.shard_news(player, &situation)),
+        );
         let current = failover.and_then(step_of).filter(|step| is_planned || *step != Step::Handover);
         let has_failed_over = matches!(situation, Situation::Recovered(_, Some(_)));
         let progress = (current.is_some() || has_failed_over)

@@ -9,7 +9,6 @@ use crate::drawing::geometry::{Path, Point};
 use crate::stage::card::node::{current_routes, is_probe_message};
 use crate::stage::layout::StageLayout;
 use crate::stage::marks::{is_crowded, progress};
-use crate::stage::service;
 
 /// The distance between a link and the messages that travel along it.
 pub(crate) const LANE_OFFSET: f64 = 4.0;
@@ -50,7 +49,7 @@ pub fn nearest(
             .min_by(|a, b| a.1.distance(point).total_cmp(&b.1.distance(point)))
     };
     if plan.service.is_some() {
-        let drawn = service::moving(player, plan, pace.speed_permille, reduced_motion).into_iter();
+        let drawn = crate::families::moving(player, plan, pace.speed_permille, reduced_motion).into_iter();
         let in_flight = drawn.filter(|message| !message.is_lost && message.flight.arrives > player.now());
         return nearest(&mut in_flight.map(|message| (message.flight, message.at)));
     }

@@ -25,7 +25,7 @@ pub mod service;
 pub mod spotlight;
 mod subset;
 mod traffic;
-mod waiting;
+pub(crate) mod waiting;
 mod wire;
 
 pub use self::card::{Card, Control, Form, Gauge, Meter, Parts, Tag, TextBox};

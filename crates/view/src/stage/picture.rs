@@ -1,14 +1,15 @@
 //! What the stage shows at the playhead.
 
 use ha_lab_engine::player::Player;
-use ha_lab_engine::scenario::{Cards, StagePart};
+use ha_lab_engine::scenario::StagePart;
 use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, Names};
 
 use super::service::{GaugeChoice, Tiers};
 use super::waiting::Waiting;
-use super::{Card, Wire, database, service};
+use super::{Card, Wire, database, reduced};
 use crate::drawing::geometry::{Point, Rect};
+use crate::families;
 use crate::stage::card::text::CardFormatter;
 use crate::stage::layout::{Density, StageLayout};
 
@@ -66,14 +67,15 @@ impl<'a> View<'a> {
 
     /// Returns the picture with all links, and without the values of `x`.
     pub(super) fn bare_picture(self, waiting: Option<&Waiting>) -> Picture {
-        let mut picture = match &self.stage.service {
-            Some(tiers) => service::picture(self, tiers, waiting),
-            None if let Some(own) = &self.stage.reduced => super::reduced::picture(self, own, waiting),
-            None => database::picture(self, waiting),
-        };
+        let mut picture =
+            match families::of_system(self.player.world().config()).find_map(|it| it.picture(self, waiting)) {
+                Some(picture) => picture,
+                None if let Some(own) = &self.stage.reduced => reduced::later::picture(self, own, waiting),
+                None => database::picture(self, waiting),
+            };
         super::waiting::add_timer(self, waiting, &mut picture.cards);
-        if self.stage.subset.cards == Cards::Lock {
-            super::lock::show_contenders(self, &mut picture);
+        if self.stage.has_lock() {
+            families::show_contenders(self, &mut picture);
         }
         // A service places its tags together with its other labels.
         if self.stage.service.is_none() && !self.stage.is_minimal() {

@@ -34,7 +34,9 @@ impl Subset {
         let mut hidden: Vec<MachineId> =
             drawing.hide.iter().filter_map(|target| player.run().resolve(*target).ok()).collect();
         hidden = ha_lab_systems::sort::distinct(hidden);
-        let lock = (drawing.cards == Cards::Lock).then(|| Lock::of(player)).flatten();
+        let lock = (drawing.cards == Cards::Lock && config.shape().is_managed())
+            .then(|| crate::families::lock(player))
+            .flatten();
         let cards = if drawing.cards == Cards::Lock && lock.is_none() { Cards::Full } else { drawing.cards };
         let mut parts = if config.cluster().is_some() { drawing.hide_parts.clone() } else { Vec::new() };
         parts.extend(lock.iter().flat_map(|_| BESIDE_LOCK));

@@ -8,11 +8,11 @@ use ha_lab_systems::ha::script;
 use ha_lab_text::stage::{gist, manager};
 use litemap::LiteMap;
 
+use super::View;
 use super::card::parts::widest;
 use super::database::is_cut;
 use super::manager::hidden_messages;
 use super::marks::mark_of;
-use super::{View, service};
 use crate::data::messages::OwnMessage;
 use crate::drawing::geometry::{Path, Point, Rect};
 use crate::export::figure::TextStyle;
@@ -98,7 +98,7 @@ impl View<'_> {
         };
         if self.stage.service.is_some() {
             let speed_permille = pace.speed_permille.max(pace.speed_now(now));
-            for message in service::moving(self.player, self.stage, speed_permille, reduced_motion)
+            for message in crate::families::moving(self.player, self.stage, speed_permille, reduced_motion)
                 .into_iter()
                 .filter(|it| !is_hidden(&it.flight))
             {

@@ -13,7 +13,7 @@ use super::layout::Link;
 use super::{Card, Form, Gauge, View};
 
 /// The incident that is open, and what its requests wait for. It is computed once for a picture.
-pub(super) struct Waiting {
+pub(crate) struct Waiting {
     incident: Incident,
     chain: Chain,
 }

@@ -18,9 +18,7 @@ use crate::explain::history::{before, events_after, harmed_since};
 use crate::explain::quorum::running;
 use crate::explain::roles::{hold, lacks_master, with_role};
 use crate::explain::tiers::overload_of_pool;
-use crate::explain::{
-    Belief, Condition, ConditionKind, FailurePoint, Place, can_communicate, cluster_state, configuration,
-};
+use crate::explain::{Belief, Condition, ConditionKind, FailurePoint, Place, can_communicate, configuration};
 use crate::player::Player;
 
 /// The least packet loss of a whole network that is given as a reason.
@@ -275,6 +273,7 @@ fn steady_state(world: &World<Ha>) -> Situation {
 
 /// Returns the state of the Kubernetes cluster, if it is settled, or if it isn't.
 fn of_cluster(world: &World<Ha>, is_settled: bool) -> Option<Situation> {
-    let (state, fails) = cluster_state(world).filter(|(state, _)| state.is_settled() == is_settled)?;
+    world.config().kubernetes()?;
+    let (state, fails) = crate::families::cluster_state(world).filter(|(state, _)| state.is_settled() == is_settled)?;
     Some(Situation::Tiers(Condition::Kubernetes(state, fails)))
 }

@@ -152,7 +152,7 @@ impl Chain {
         let (mut chains, mut reached, mut next) = (Vec::new(), config.layout.clients.clone(), 0);
         while let Some(&caller) = reached.get(next) {
             next += 1;
-            for (hop, callees) in running(run.world(), caller).map_or_default(Node::callees) {
+            for (hop, callees) in running(run.world(), caller).map_or_default(|process| process.callees()) {
                 if hop == Hop::Database {
                     chains.extend(
                         walks.iter_mut().filter(|_| !config.is_scripted()).map(|walk| Self::of(walk, caller, hop)),

@@ -1,11 +1,11 @@
 //! The list of the families of systems. Each has a folder here, with its processes, messages and options.
 //!
-//! Families combine: a service has a database, and a master can hold its lease at an ensemble.
+//! Families combine: a service has a database, and a master can hold its lease at an ensemble. Master-standby is a part of every
+//! system, because it has the clients and the routers. The page fetches the others [on demand](crate::on_demand!).
 
 pub mod cluster;
 pub mod kubernetes;
 pub mod master_standby;
-mod on_demand;
 pub mod paper_raft;
 pub mod service;
 
@@ -14,12 +14,11 @@ use std::rc::Rc;
 
 use ha_lab_sim::MachineId;
 
-pub use self::on_demand::{IS_SPLIT, Loaded};
 use super::config::{Config, Router};
 use super::shape::{Decider, Shape};
 use super::{Durable, Node, Program, client, fencing, router, sentinel, storage};
 
-/// A kind of system, with its processes, messages, options, texts and pictures.
+/// A family besides master-standby.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Family {
     /// The Raft of the paper, whose steps you take by hand.
@@ -30,13 +29,11 @@ pub enum Family {
     Cluster,
     /// Pools of stateless workers, and the tiers of a service.
     Service,
-    /// A master with its standbys, and the clients and routers that every system uses. It is a part of every system.
-    MasterStandby,
 }
 
 impl Family {
     /// All families. Where several have an answer, that of the first counts.
-    pub const ALL: [Self; 5] = [Self::PaperRaft, Self::Kubernetes, Self::Cluster, Self::Service, Self::MasterStandby];
+    pub const ALL: [Self; 4] = [Self::PaperRaft, Self::Kubernetes, Self::Cluster, Self::Service];
 }
 
 /// The kind of system: what runs on the machines of [`Part::Data`](super::Part::Data).
@@ -73,14 +70,13 @@ impl Config {
         }
     }
 
-    /// Returns the families that the system is made of, in the order of [`Family::ALL`].
+    /// Returns the families that the system has besides master-standby, in the order of [`Family::ALL`].
     pub fn families(&self) -> impl Iterator<Item = Family> {
         Family::ALL.into_iter().filter(|family| match family {
             Family::PaperRaft => self.paper_raft().is_some(),
             Family::Kubernetes => self.kubernetes().is_some(),
             Family::Cluster => self.ensemble().is_some(),
-            Family::Service => self.is_service() || matches!(self.system, SystemKind::Pool(_)),
-            Family::MasterStandby => true,
+            Family::Service => self.has_tiers(),
         })
     }
 }
@@ -107,14 +103,18 @@ pub trait Processes: Sync {
     fn provision(&self, _config: &Rc<Config>, _machine: MachineId, _disk: &mut Durable) {}
 }
 
-crate::per_family! {
-    Processes {
-        PaperRaft => paper_raft::Servers,
-        Kubernetes => kubernetes::Components,
-        Cluster => cluster::Machines,
-        Service => service::Tiers,
-        MasterStandby => master_standby::Machines,
-    }
+crate::on_demand! {
+    fn processes(family: Family) -> &'static dyn Processes = |family| match family {
+        Family::PaperRaft => &paper_raft::Servers,
+        Family::Kubernetes => &kubernetes::Components,
+        Family::Cluster => &cluster::Machines,
+        Family::Service => &service::Tiers,
+    };
+}
+
+/// Returns the processes of a system's families, with master-standby last.
+pub(super) fn of_system(config: &Config) -> impl Iterator<Item = &'static dyn Processes> {
+    config.families().map(processes).chain([&master_standby::Machines as _])
 }
 
 /// A type in the list of programs below.

@@ -52,6 +52,7 @@ impl Headless {
         for (name, value) in [("lang", setting("lang"))].into_iter().chain(details) {
             let _ = browser::root().set_attribute(name, &value);
         }
+        ha_lab_systems::on_demand::withhold();
         let (sender, inbox) = mpsc::channel();
         let send = Callback::from(move |msg| _ = sender.send(msg));
         let mut app = App::new(fetch, &send);

@@ -4,11 +4,11 @@ use std::convert::Infallible;
 
 use ha_lab_engine::explain::{Condition, conditions_at};
 use ha_lab_systems::measure::Level;
+use ha_lab_text::condition;
 use ha_lab_text::results::status;
-use ha_lab_text::{announcement, condition};
 use yew::Html;
 
-use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, log};
 
 /// The shortest time between two announcements.
 const INTERVAL_MS: f64 = 2_000.0;
@@ -75,8 +75,11 @@ impl Announcer {
         self.text.clear();
     }
 
-    /// Queues the sentences for new events.
+    /// Queues the sentences for new events, once the page has them.
     fn collect_events(&mut self, lab: &Lab) {
+        if !log::is_installed() {
+            return;
+        }
         let new = lab
             .player()
             .key_events()
@@ -85,7 +88,7 @@ impl Announcer {
             .take_while(|recorded| recorded.order >= self.next_event)
             .take(MAX_EVENTS);
         let sentences: Vec<_> =
-            new.filter_map(|recorded| announcement(lab.lang(), &recorded.event, lab.names())).collect();
+            new.filter_map(|recorded| log::announcement(lab.lang(), &recorded.event, lab.names())).collect();
         self.queue.extend(sentences.into_iter().rev());
         self.next_event = lab.player().world().events();
     }

@@ -1,5 +1,6 @@
 //! Editing the system on the stage: the button that adds a node, the items of a machine's menu, and the quick settings.
 
+mod controls;
 mod menu;
 #[cfg(test)]
 mod page_tests;
@@ -7,19 +8,11 @@ mod page_tests;
 use std::cell::OnceCell;
 
 use ha_lab_sim::MachineId;
-use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::edit::{self, Addition, Edit, QuickSetting};
-use yew::{Html, html};
+use yew::Html;
 
+pub use self::controls::Controls;
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
-use crate::widgets::button::{Button, on};
-use crate::widgets::form::selected_index;
-use crate::widgets::icons::Icon;
-use crate::widgets::styles::{Styles, position_style};
-
-const STYLES: &str = include_str!("../../../../../assets/styles/edit.css");
-/// The diameter of the button beside the last card, and its distance from the card.
-const ADD_BUTTON: (f64, f64) = (30.0, 10.0);
 
 #[derive(Default)]
 pub struct Editor {
@@ -35,31 +28,18 @@ pub struct Editor {
 
 #[derive(Clone)]
 pub enum Msg {
-    Add,
     /// Removes the data node with this index.
     Remove(u8),
     Type(String),
     /// Gives a machine the typed name.
     Rename(MachineId),
-    /// Selects a value, by the setting's index and its own.
-    Select(usize, usize),
 }
 
 impl Feature for Editor {
     type Msg = Msg;
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        let apply = |edit: Edit| Effect::Edit(Box::new(edit));
         match msg {
-            Msg::Add => match edit::add_node(lab.player(), lab.names(), lab.lang()) {
-                // An action in the past has a notice of its own.
-                Ok(Addition::Live(_)) if lab.player().actions_done() < lab.player().actions().len() => {
-                    vec![Effect::Act(edit::add_action(lab.player()))]
-                }
-                Ok(Addition::Live(notice)) => vec![Effect::Act(edit::add_action(lab.player())), Effect::Notify(notice)],
-                Ok(Addition::Edit(edit)) => vec![apply(edit)],
-                Err(why) => vec![Effect::Notify(why)],
-            },
             Msg::Remove(index) => {
                 vec![edit::remove_node(lab.player(), index, lab.names(), lab.lang()).map_or_else(Effect::Notify, apply)]
             }
@@ -77,14 +57,6 @@ impl Feature for Editor {
                     None | Some(Ok(None)) => lab.menu().map(Effect::ToggleMenu).into_iter().collect(),
                 }
             }
-            Msg::Select(setting, value) => {
-                let edit =
-                    self.settings(lab).get(setting).and_then(|setting| setting.select(value, lab.player(), lab.lang()));
-                let compare = Box::new(Effect::Compare(Box::new(lab.player().scenario().clone())));
-                let offer =
-                    Effect::Offer(ha_lab_text::inspector::panel::texts(lab.lang()).compare_with_before, compare);
-                edit.map_or_else(Vec::new, |edit| vec![apply(edit), offer])
-            }
         }
     }
 
@@ -101,7 +73,11 @@ impl Feature for Editor {
         if self.selected.replace(lab.selected()) != Some(lab.selected()) || resets_name {
             (self.typed, self.error) = (None, None);
         }
-        Vec::new()
+        match *event {
+            Event::NodeRequested => add_node(lab),
+            Event::QuickSettingChosen(setting, value) => self.select(setting, value, lab),
+            _ => Vec::new(),
+        }
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
@@ -109,12 +85,7 @@ impl Feature for Editor {
             return None;
         }
         match slot {
-            // A service has a "+" and a panel for each tier.
-            Slot::PictureMarks | Slot::StageTools if lab.player().world().config().is_service() => {
-                (slot == Slot::PictureMarks).then(|| html! { <Styles css={STYLES} /> })
-            }
-            Slot::PictureMarks => Some(html! { <><Styles css={STYLES} />{ add_beside_cards(lab, link) }</> }),
-            Slot::StageTools => Some(self.tools(lab, link)),
+            Slot::QuickSettings => Some(self.quick_settings(lab, link)),
             Slot::MachineMenu(machine) => Some(menu::items(self, lab, machine, link)),
             _ => None,
         }
@@ -126,58 +97,36 @@ impl Editor {
         self.settings.get_or_init(|| edit::quick_settings(lab.player().scenario(), lab.lang()))
     }
 
-    /// Renders the quick settings, and the add button if the picture has no space for it.
-    fn tools(&self, lab: &Lab, link: &Link<Msg>) -> Html {
-        let text = edit::add_label(lab.player().world().config(), lab.lang());
-        let add =
-            Button { test_id: "add-node".into(), class: "text", icon: Some(Icon::Plus), text, ..Button::default() };
+    fn quick_settings(&self, lab: &Lab, link: &Link<Msg>) -> Html {
         let settings = if lab.has_script() { &[] } else { self.settings(lab) };
         // The first screen has few controls, and replication matters only after a fault or with the logs.
         let is_first_screen = lab.is_default_scenario() && lab.player().actions().is_empty() && !lab.shows_logs();
         let settings = settings.iter().take(if is_first_screen { 1 } else { usize::MAX });
-        html! {
-            <>
-                { for settings.enumerate().map(|(index, setting)| quick_setting(index, setting, link)) }
-                if space_beside_cards(lab).is_none() { { add.html(link, Msg::Add) } }
-            </>
-        }
+        controls::quick_settings(settings.map(QuickSetting::to_select), &link.effects)
+    }
+
+    fn select(&self, setting: usize, value: usize, lab: &Lab) -> Vec<Effect> {
+        let edit = self.settings(lab).get(setting).and_then(|setting| setting.select(value, lab.player(), lab.lang()));
+        let compare = Box::new(Effect::Compare(Box::new(lab.player().scenario().clone())));
+        let offer = Effect::Offer(ha_lab_text::inspector::panel::texts(lab.lang()).compare_with_before, compare);
+        edit.map_or_else(Vec::new, |edit| vec![apply(edit), offer])
     }
 }
 
-fn quick_setting(index: usize, setting: &QuickSetting, link: &Link<Msg>) -> Html {
-    let onchange = link.reform(move |event: yew::Event| Msg::Select(index, selected_index(&event)));
-    let option = |(position, (name, _)): (usize, &(String, _))| {
-        html! { <option selected={position == setting.selected}>{ name.clone() }</option> }
-    };
-    html! {
-        <label class="quick-setting" title={setting.explain}>
-            { setting.name }
-            <select data-testid={format!("quick-{index}")} data-index={setting.selected.to_string()} {onchange}>
-                { for setting.choices.iter().enumerate().map(option) }
-            </select>
-        </label>
-    }
+fn apply(edit: Edit) -> Effect {
+    Effect::Edit(Box::new(edit))
 }
 
-/// Returns the place of the add button to the right of the last data node, if it is free.
-fn space_beside_cards(lab: &Lab) -> Option<Rect> {
-    let (size, gap) = ADD_BUTTON;
-    let last = *lab.player().run().layout().data.last().filter(|_| lab.plan().service.is_none())?;
-    let card = lab.plan().rect(last);
-    let rect = Rect { x: card.right() + gap, y: card.y + (card.h - size) / 2.0, w: size, h: size };
-    let mut taken =
-        lab.plan().places.iter().map(|place| place.rect).chain(lab.plan().manager.iter().map(|frame| frame.rect));
-    (rect.right() <= lab.plan().width && !taken.any(|other| other.overlaps(rect))).then_some(rect)
-}
-
-fn add_beside_cards(lab: &Lab, link: &Link<Msg>) -> Option<Html> {
-    let label = edit::add_label(lab.player().world().config(), lab.lang());
-    space_beside_cards(lab).map(|rect| {
-        html! {
-            <button type="button" class="add-node" data-testid="add-node" style={position_style(rect)} title={label} aria-label={label}
-                onclick={on(link, Msg::Add)}>{ Icon::Plus.html() }</button>
+fn add_node(lab: &Lab) -> Vec<Effect> {
+    match edit::add_node(lab.player(), lab.names(), lab.lang()) {
+        // An action in the past has a notice of its own.
+        Ok(Addition::Live(_)) if lab.player().actions_done() < lab.player().actions().len() => {
+            vec![Effect::Act(edit::add_action(lab.player()))]
         }
-    })
+        Ok(Addition::Live(notice)) => vec![Effect::Act(edit::add_action(lab.player())), Effect::Notify(notice)],
+        Ok(Addition::Edit(edit)) => vec![apply(edit)],
+        Err(why) => vec![Effect::Notify(why)],
+    }
 }
 
 #[cfg(test)]
@@ -188,7 +137,15 @@ mod tests {
     use super::*;
 
     fn send(editor: &mut Editor, lab: &mut Lab, msg: Msg) {
-        for effect in editor.update(msg, lab, &Link::noop()) {
+        apply_all(editor.update(msg, lab, &Link::noop()), lab);
+    }
+
+    fn publish(editor: &mut Editor, lab: &mut Lab, event: &Event) {
+        apply_all(editor.on_event(event, lab, &Link::noop()), lab);
+    }
+
+    fn apply_all(effects: Vec<Effect>, lab: &mut Lab) {
+        for effect in effects {
             match effect {
                 Effect::Edit(edit) => lab.edit(*edit),
                 Effect::Act(action) => lab.act(action),
@@ -203,7 +160,7 @@ mod tests {
         let (mut editor, mut lab) = (Editor::default(), Lab::with_builtin("crash"));
         let before = lab.plan().places.len();
         lab.seek_silently(SimTime::from_us(2_000_000));
-        send(&mut editor, &mut lab, Msg::Add);
+        publish(&mut editor, &mut lab, &Event::NodeRequested);
         assert_eq!(lab.plan().places.len(), before + 1);
         lab.select_on_stage(lab.player().run().layout().data[3]);
         lab.seek(SimTime::from_us(1_000_000));
@@ -216,7 +173,7 @@ mod tests {
         let others =
             vec![Target::Node(1), Target::Node(2), Target::Proxy(0), Target::ClientGroup(0), Target::ClientGroup(1)];
         lab.act(Action::Partition { groups: vec![vec![Target::Node(0)], others] });
-        send(&mut editor, &mut lab, Msg::Add);
+        publish(&mut editor, &mut lab, &Event::NodeRequested);
         let (network, data) = (lab.player().world().network(), &lab.player().run().layout().data);
         assert_eq!([0, 1, 2].map(|other| network.passes(data[other], data[3])), [false, true, true]);
     }
@@ -226,12 +183,12 @@ mod tests {
         let (mut editor, mut lab) = (Editor::default(), Lab::with_builtin("crash"));
         let state = |lab: &Lab| (lab.player().scenario().clone(), lab.player().actions().to_vec());
         let mut states = vec![state(&lab)];
-        send(&mut editor, &mut lab, Msg::Add);
+        publish(&mut editor, &mut lab, &Event::NodeRequested);
         states.push(state(&lab));
         send(&mut editor, &mut lab, Msg::Type("db-1".into()));
         send(&mut editor, &mut lab, Msg::Rename(MachineId::from_index(0)));
         states.push(state(&lab));
-        send(&mut editor, &mut lab, Msg::Select(0, 0));
+        publish(&mut editor, &mut lab, &Event::QuickSettingChosen(0, 0));
         states.push(state(&lab));
         lab.act(Action::Freeze { on: Target::Node(1) });
         states.push(state(&lab));

@@ -4,6 +4,7 @@ use ha_lab_sim::MachineId;
 
 use super::Msg;
 use crate::headless::Headless;
+use crate::core::{Effect, Event};
 
 #[test]
 fn a_name_is_checked_and_survives_a_changed_setting_and_a_reload() {
@@ -17,7 +18,7 @@ fn a_name_is_checked_and_survives_a_changed_setting_and_a_reload() {
     page.assert_says("name-error", "already");
     rename(&mut page, "北京备库");
     page.assert_says("node-1", "北京备库");
-    page.send(Msg::Select(0, 1));
+    page.apply(Effect::Publish(Event::QuickSettingChosen(0, 1)));
     page.assert_says("stage", "3 s → 2 s");
     page.visit("?lang=en");
     page.assert_says("node-1", "北京备库");
@@ -28,8 +29,8 @@ fn kafkas_acks_decides_whether_your_write_survives() {
     let mut page = Headless::open_simple("?lang=en&scenario=kafka-acks&at=28s");
     page.assert_says("operations", "then lost");
     assert_eq!(page.get("quick-1").children().into_iter().map(|it| it.text()).collect::<Vec<_>>(), ["1", "all"]);
-    page.send(Msg::Select(1, 1));
-    page.apply(crate::core::Effect::Seek(ha_lab_sim::SimTime::from_us(28_000_000)));
+    page.apply(Effect::Publish(Event::QuickSettingChosen(1, 1)));
+    page.apply(Effect::Seek(ha_lab_sim::SimTime::from_us(28_000_000)));
     page.wait_for("operations", "got 2");
     assert_eq!(page.get("quick-1").attribute("data-index"), Some("1"));
     assert!(!page.text("operations").contains("lost"));
@@ -39,7 +40,7 @@ fn kafkas_acks_decides_whether_your_write_survives() {
 fn a_quick_setting_keeps_the_selection_and_offers_a_comparison_with_its_old_value() {
     let mut page = Headless::open("?lang=en&scenario=crash&at=20s");
     page.click("node-2");
-    page.send(super::Msg::Select(1, 0));
+    page.apply(Effect::Publish(Event::QuickSettingChosen(1, 0)));
     assert_eq!(page.text("tab-node"), "Node C");
     page.click("notice-action");
     page.assert_says("run-1", "Asynchronous");

@@ -6,7 +6,7 @@ use ha_lab_text::{Lang, read_error, unable_among};
 use ha_lab_view::forms::number_input::NumberInput;
 use serde_json::{Value, json};
 
-use super::{Embed, source, warn};
+use super::{Embed, Request, warn};
 use crate::core::{Lab, request};
 
 /// The maximum number of queued commands.
@@ -21,13 +21,21 @@ pub fn run_queued(embed: &mut Embed, lab: &mut Lab) {
     }
 }
 
+/// Runs a `load` command that was waiting for the code of its system. Then it submits the commands that have followed it.
+pub fn resume(embed: &mut Embed, lab: &mut Lab, command: &Value) {
+    let later = embed.host.as_mut().map_or_default(|host| std::mem::take(&mut host.queue));
+    for command in [command.clone()].into_iter().chain(later) {
+        submit(embed, lab, command);
+    }
+}
+
 /// Runs a command, or queues it: a kill that follows a seek must happen at the seek's target. A refusal is sent with its reason.
 pub fn submit(embed: &mut Embed, lab: &mut Lab, command: Value) {
     let Some(host) = &mut embed.host else { return };
     let must_wait = match command["do"].as_str() {
         Some("load" | "look") => false,
         Some("kill" | "restart" | "act") if lab.is_seeking() => true,
-        _ => !host.queue.is_empty(),
+        _ => !host.queue.is_empty() || embed.postponed.is_some(),
     };
     if must_wait && host.queue.len() < MAX_QUEUED {
         return host.queue.push(command);
@@ -85,10 +93,7 @@ fn load(embed: &mut Embed, lab: &mut Lab, command: &Value) -> Result<(), String>
     if let Some(host) = &mut embed.host {
         host.queue.clear();
     }
-    let source = source::read(lab.lang(), &field).inspect_err(|why| embed.fail(lab, why.clone()))?;
-    for warning in &source.warnings {
-        warn(warning);
-    }
+    let Some(source) = embed.read(lab, &field, Request::Command(command.clone()))? else { return Ok(()) };
     let plays = embed.autoplay.unwrap_or(!source.snapshot.session.scenario.is_by_hand());
     if source.plays_until.is_some() && plays && !lab.env().reduced_motion {
         lab.play();

@@ -9,24 +9,28 @@ mod host;
 mod look;
 mod source;
 
+use ha_lab_engine::families;
 use ha_lab_sim::SimTime;
 use ha_lab_view::export::embed;
 use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::playback::captions;
-use serde_json::json;
+use serde_json::{Value, json};
 use wasm_bindgen::JsCast as _;
 use web_sys::{MessageEvent, console};
-use yew::Html;
+use yew::{Html, html};
 
 use self::host::Host;
 use self::source::Source;
 use crate::browser;
 use crate::core::{Effect, Event, Feature, Key, Lab, Link, Shortcut, Slot, Slots, request};
+use crate::widgets::loading;
 
 #[derive(Default)]
 pub struct Embed {
     /// The run to start from.
     source: Option<Source>,
+    /// The request that waits for the code of its system.
+    postponed: Option<Request>,
     /// Why the requested run can't be shown.
     failure: Option<String>,
     /// The options of the same names.
@@ -41,6 +45,13 @@ pub struct Embed {
     timetable: Option<((u32, usize), captions::Timetable)>,
     /// The language tag of the embedding page.
     page_language: Option<String>,
+}
+
+/// Where a run was requested.
+enum Request {
+    Address,
+    /// A `load` command.
+    Command(Value),
 }
 
 #[derive(Clone)]
@@ -115,6 +126,12 @@ impl Feature for Embed {
                 self.open_address(lab);
                 return request::query_notice(lab.lang()).map(Effect::Notify).into_iter().collect();
             }
+            Event::GroupLoaded if families::is_installed() => match self.postponed.take() {
+                Some(Request::Address) => self.open_address(lab),
+                Some(Request::Command(command)) => commands::resume(self, lab, &command),
+                None => {}
+            },
+            _ if self.postponed.is_some() => {}
             Event::RunReplaced => self.timetable = None,
             Event::Frame { .. } => self.follow_playhead(lab),
             Event::Tick { is_moving, .. } if *is_moving || lab.dirty() => self.report(lab),
@@ -125,6 +142,9 @@ impl Feature for Embed {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         match (slot, &self.failure) {
+            (Slot::Page, _) if self.postponed.is_some() => {
+                Some(html! { <div class="app">{ loading::notice(lab, &link.effects) }</div> })
+            }
             (Slot::Page, Some(why)) => Some(frame::failure(lab, why)),
             (Slot::Page, None) if lab.is_small_frame() => Some(frame::view(self, lab, link, slots)),
             _ => None,
@@ -157,13 +177,7 @@ impl Embed {
     }
 
     fn open_address(&mut self, lab: &mut Lab) {
-        let source = match source::read(lab.lang(), &source::address_field) {
-            Ok(source) => source,
-            Err(why) => return self.fail(lab, why),
-        };
-        for warning in &source.warnings {
-            warn(warning);
-        }
+        let Ok(Some(source)) = self.read(lab, &source::address_field, Request::Address) else { return };
         let is_by_hand = source.snapshot.session.scenario.is_by_hand();
         let plays = self.autoplay.unwrap_or(source.plays_until.is_some() && !is_by_hand);
         let mut snapshot = source.snapshot.clone();
@@ -177,6 +191,29 @@ impl Embed {
         lab.seek_silently(lab.destination().min(embed::START));
         lab.set_playing(plays && !lab.env().reduced_motion);
         self.follow_playhead(lab);
+    }
+
+    /// Returns the run that the fields request, unless that has to wait for the code of its system. Reports errors and warnings.
+    fn read(
+        &mut self,
+        lab: &mut Lab,
+        field: &dyn Fn(&str) -> Option<String>,
+        request: Request,
+    ) -> Result<Option<Source>, String> {
+        let source = source::read(lab.lang(), field);
+        // What looks like a mistake may be one of the built-in scenarios that arrive with that code.
+        let can_open = families::is_installed()
+            || source.as_ref().is_ok_and(|it| it.snapshot.session.scenario.is_master_standby());
+        self.postponed = (!can_open).then_some(request);
+        lab.await_families(!can_open);
+        if !can_open {
+            return Ok(None);
+        }
+        let source = source.inspect_err(|why| self.fail(lab, why.clone()))?;
+        for warning in &source.warnings {
+            warn(warning);
+        }
+        Ok(Some(source))
     }
 
     /// Shows an error in place of the lab.

@@ -1,6 +1,6 @@
 //! Reading the run that an embedded lab is asked to show, from its address or from a `load` command.
 
-use ha_lab_engine::scenario::{self, Scenario, Warning, closest, presets};
+use ha_lab_engine::scenario::{self, Scenario, Warning, closest, loaded_presets};
 use ha_lab_engine::snapshot::{Snapshot, SnapshotError};
 use ha_lab_sim::SimTime;
 use ha_lab_text::export::embed as say;
@@ -93,7 +93,9 @@ fn read_document(lang: Lang, text: &str) -> Result<(Snapshot, Vec<Warning>), Str
 
 fn explain(lang: Lang, why: &SnapshotError) -> String {
     let suggestion = match why {
-        SnapshotError::Unknown(name) => closest(name, &presets().iter().map(|preset| preset.name).collect::<Vec<_>>()),
+        SnapshotError::Unknown(name) => {
+            closest(name, &loaded_presets().iter().map(|preset| preset.name).collect::<Vec<_>>())
+        }
         _ => None,
     };
     let message = no_snapshot(lang, why);

@@ -33,6 +33,20 @@ pub enum Msg {
     Amount(&'static str, usize),
 }
 
+/// The button that opens the dialog.
+#[derive(Default)]
+pub struct FaultsButton;
+
+impl Feature for FaultsButton {
+    type Msg = std::convert::Infallible;
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Self::Msg>, _: Slots) -> Option<Html> {
+        let text = lab.lang().texts().actions_more;
+        let button = || Button { test_id: "faults-open".into(), icon: Some(Icon::Bolt), text, ..Button::default() };
+        (slot == Slot::Toolbar).then(|| button().html(&link.effects, Effect::Open(Dialog::Faults(lab.selected()))))
+    }
+}
+
 impl Feature for Faults {
     type Msg = Msg;
 
@@ -60,15 +74,6 @@ impl Feature for Faults {
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         let t = lab.lang().texts();
         match slot {
-            Slot::Toolbar => {
-                let button = Button {
-                    test_id: "faults-open".into(),
-                    icon: Some(Icon::Bolt),
-                    text: t.actions_more,
-                    ..Button::default()
-                };
-                Some(button.html(&link.effects, Effect::Open(Dialog::Faults(lab.selected()))))
-            }
             Slot::MachineMenu(machine) => menu_items(lab, machine, link),
             Slot::Dialog(Dialog::Faults(machine)) => {
                 let (title, body) = (t.actions_more.trim_end_matches('…'), view(self, lab, machine, link));

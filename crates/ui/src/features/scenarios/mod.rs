@@ -23,6 +23,7 @@ use self::next_step::Position;
 pub use self::opener::FileOpener;
 use self::own_systems::OwnSystems;
 pub use self::thumbnails::Thumbnails;
+pub use self::transfer::Transfer;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::dialog;
 
@@ -40,9 +41,8 @@ pub struct Scenarios {
 pub enum Msg {
     Search(String),
     ToggleAll,
-    /// The user dropped or chose these files.
+    /// The user chose these files.
     Files(Vec<web_sys::File>),
-    Pasted(String),
     Own(own_systems::Msg),
 }
 
@@ -50,12 +50,6 @@ impl Feature for Scenarios {
     type Msg = Msg;
 
     const IS_VERBATIM: bool = true;
-
-    fn start(&mut self, lab: &Lab, link: &Link<Msg>) {
-        if !lab.is_embedded() && !lab.is_audience() {
-            transfer::listen(link);
-        }
-    }
 
     fn update(&mut self, msg: Msg, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
@@ -68,7 +62,6 @@ impl Feature for Scenarios {
                 Vec::new()
             }
             Msg::Files(files) => vec![Effect::Publish(Event::FilesChosen(files.into()))],
-            Msg::Pasted(text) => vec![Effect::Publish(Event::TextPasted(text.into()))],
             Msg::Own(msg) => self.own.update(msg),
         }
     }

@@ -6,7 +6,7 @@ use crate::headless::Headless;
 impl Headless {
     /// Pastes text outside a field, which opens it like a file.
     pub fn paste(&mut self, text: &str) {
-        self.send(Msg::Pasted(text.into()));
+        self.apply(Effect::Publish(Event::TextPasted(text.into())));
     }
 }
 

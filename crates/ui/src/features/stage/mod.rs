@@ -6,6 +6,7 @@ mod assumed;
 mod caption;
 mod card;
 mod card_buttons;
+pub mod families;
 mod frame;
 mod gauge;
 mod legend;

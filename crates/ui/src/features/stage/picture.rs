@@ -5,7 +5,7 @@ use ha_lab_view::stage::{FailureLabel, HubLabel, Picture, View};
 use yew::{Callback, Html, html};
 
 use super::alarms::{alarm, hint};
-use super::{card, frame, manager, tiers, wires};
+use super::{card, families, frame, wires};
 use crate::core::{Effect, Lab, Slot, Slots};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
@@ -60,16 +60,16 @@ fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -
     html! {
         <div class={class_list(&classes)} id={lab.id("picture")} {style}>
             { slots.top(Slot::PictureTools) }
-            { tiers.map(|(service, picture)| tiers::ground(service, picture)) }
+            { tiers.map(|(service, picture)| families::tiers_ground(service, picture)) }
             { slots.top(Slot::PictureGround) }
-            { manager::view(lab, effects, slots) }
+            { lab.plan().manager.as_ref().and_then(|_| families::manager(lab, effects, slots)) }
             { wires::view(lab, &wires, effects) }
             <canvas id={lab.id("canvas")} aria-hidden="true"></canvas>
-            { tiers.map(|(service, picture)| tiers::labels(lab, service, picture, effects)) }
+            { tiers.map(|(service, picture)| families::tiers_labels(lab, service, picture, effects)) }
             <>{ for hubs.into_iter().map(hub) }</>
             <>{ for cards.iter().map(|each| card::view(lab, each, effects)) }</>
             <>{ for failures.into_iter().map(|each| failure(lab, each)) }</>
-            { super::lock::view(lab) }
+            { lab.plan().has_lock().then(|| families::lock(lab)).flatten() }
             { super::assumed::view(lab) }
             { slots.all(Slot::PictureMarks) }
             // In the full lab, the caption says the same, and Metrics has the warning.

@@ -11,23 +11,19 @@ use super::Tag;
 use crate::stage::View;
 
 /// Returns what a running balancer has recorded about one of its servers.
-pub(in crate::stage) fn backend(
-    world: &World<Ha>,
-    balancer: MachineId,
-    server: MachineId,
-) -> Option<(&Balancer, &Backend)> {
+pub(crate) fn backend(world: &World<Ha>, balancer: MachineId, server: MachineId) -> Option<(&Balancer, &Backend)> {
     let balancer = world.machine(balancer).process()?.balancer()?;
     Some((balancer, balancer.backends().get(balancer.nodes().iter().position(|node| *node == server)?)?))
 }
 
 /// Returns whether a machine holds the virtual IP, if it runs keepalived.
-pub(in crate::stage) fn holds_vip(world: &World<Ha>, machine: MachineId) -> Option<bool> {
+pub(crate) fn holds_vip(world: &World<Ha>, machine: MachineId) -> Option<bool> {
     Some(world.machine(machine).process()?.keepalived()?.state() == VrrpState::Master)
 }
 
 impl View<'_> {
     /// Returns "failed checks: 2/3" until the server passes a check. Once it is out of rotation, only a minimal card has it.
-    pub(in crate::stage) fn check_tag(self, server: MachineId) -> Option<Tag> {
+    pub(crate) fn check_tag(self, server: MachineId) -> Option<Tag> {
         let (world, layout) = (self.player.world(), self.player.run().layout());
         let mut balancers =
             layout.balancers.iter().chain(&layout.service.load_balancers).filter(|id| self.stage.has(**id));

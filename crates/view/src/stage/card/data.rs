@@ -9,6 +9,7 @@ use ha_lab_text::stage::gist;
 use ha_lab_text::{MemberActivity, NodeActivity, doing, doing_briefly};
 
 use super::{Card, Control, Form, Gauge};
+use crate::families;
 use crate::stage::card::cluster::{self, ShardRole, WorkerStatus, member_view};
 use crate::stage::card::node::{Health, NodeView, nodes};
 use crate::stage::card::simple::{self, ballots, must_rejoin, timer_bar};
@@ -18,14 +19,14 @@ use crate::stage::{View, manager};
 
 impl View<'_> {
     /// Returns the cards of all data nodes. A pool has none.
-    pub(in crate::stage) fn data_cards(&self) -> Vec<Card> {
+    pub(crate) fn data_cards(&self) -> Vec<Card> {
         if !self.player.world().config().shape().has_roles() {
             return Vec::new();
         }
-        if self.player.world().config().shards() > 1 {
-            return self.cluster_cards();
-        }
-        nodes(self.player).iter().map(|node| self.with_program(self.node_card(node))).collect()
+        let usual = || nodes(self.player).iter().map(|node| self.with_program(self.node_card(node))).collect();
+        families::of_system(self.player.world().config())
+            .find_map(|family| family.data_cards(*self))
+            .unwrap_or_else(usual)
     }
 
     fn large_card(&self, machine: MachineId, role: &'static str, badge: Badge, gauge: Gauge) -> Card {
@@ -65,7 +66,7 @@ impl View<'_> {
     }
 
     /// Returns the card of a manager's member.
-    pub(in crate::stage) fn member_card(&self, machine: MachineId) -> Card {
+    pub(crate) fn member_card(&self, machine: MachineId) -> Card {
         let lang = self.lang;
         let (view, names) = (member_view(self.player, machine), self.names.spoken_by(machine));
         let badge = self.formatter().member_badge(machine, &view);
@@ -92,7 +93,7 @@ impl View<'_> {
         }
     }
 
-    fn cluster_cards(&self) -> Vec<Card> {
+    pub(crate) fn cluster_cards(&self) -> Vec<Card> {
         let is_small = self.stage.density == Density::Chip;
         let expiring = Chain::of_renewals(self.player.run());
         let card = |mut worker: cluster::WorkerView| {

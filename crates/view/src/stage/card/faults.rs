@@ -12,7 +12,7 @@ use crate::stage::card::text::Flag;
 
 impl View<'_> {
     /// Returns the labels of a machine's faults.
-    pub(in crate::stage) fn faults(self, machine: MachineId) -> Vec<&'static str> {
+    pub(crate) fn faults(self, machine: MachineId) -> Vec<&'static str> {
         let (lang, machine) = (self.lang, self.player.world().machine(machine));
         let labels = [
             machine.process().is_some_and(Node::is_gray).then_some(text!(lang, gray)),
@@ -31,7 +31,7 @@ impl View<'_> {
     }
 
     /// Returns the tag with the faults that the rest of a card doesn't show.
-    pub(in crate::stage) fn fault_tag(self, card: &Card) -> Option<Tag> {
+    pub(crate) fn fault_tag(self, card: &Card) -> Option<Tag> {
         self.faults(card.machine).first()?;
         let labels = self.missing_faults(&Card { tag: None, ..card.clone() });
         let permille = self.player.world().machine(card.machine).slow_permille();
@@ -44,7 +44,7 @@ impl View<'_> {
     }
 
     /// Adds the missing faults to a card: as flags while it has room for them, and then as its tag.
-    pub(in crate::stage) fn show_faults(self, card: &mut Card) {
+    pub(crate) fn show_faults(self, card: &mut Card) {
         if card.form == Form::Large {
             let labels = self.missing_faults(card);
             for (flag, word) in card.flags.iter_mut().rev().filter(|flag| flag.is_none()).zip(labels) {

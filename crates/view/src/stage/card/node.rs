@@ -11,6 +11,7 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_text::{MemberActivity, NodeActivity};
 
+use crate::families;
 use crate::stage::card::cluster;
 use crate::stage::card::log::LogView;
 use crate::stage::card::member::member_state;
@@ -176,8 +177,11 @@ fn node(player: &Player, id: MachineId, master: Option<LogRef<'_>>) -> NodeView 
     let diverged = master.and_then(|reference| diverged(log, reference));
     let committed = data.map(DataNode::committed).or(member.map(Member::committed)).unwrap_or(log.base_index());
     let doing = match (health, data) {
-        (Health::Up, None) if member.is_some() => membership(player, machine),
-        (Health::Up, Some(data)) if world.config().shape().is_managed() => cluster::activity(world, machine, data),
+        (Health::Up, _)
+            if let Some(own) = families::of_system(world.config()).find_map(|it| it.activity(player, id)) =>
+        {
+            own
+        }
         (Health::Up, Some(data)) => activity(world, machine, data),
         (Health::Frozen, _) => NodeActivity::Frozen { since_us: since_status_change(world.now(), id, events).0 },
         (Health::Starting, _) => NodeActivity::Starts,
@@ -318,13 +322,10 @@ pub(crate) fn since_status_change(now: SimTime, id: MachineId, events: &[Recorde
 
 /// Returns where requests are currently routed, as pairs of a balancer, proxy or client group and its target.
 pub(crate) fn current_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
-    let (layout, shape) = (&world.config().layout, world.config().shape());
-    if !shape.has_roles() {
-        return crate::stage::card::pool::active_routes(world);
+    if let Some(routes) = families::of_system(world.config()).find_map(|family| family.routes(world)) {
+        return routes;
     }
-    if shape.has_balancers {
-        return crate::stage::card::cluster::active_routes(world);
-    }
+    let layout = &world.config().layout;
     let target = |id: &MachineId| {
         let process = world.machine(*id).process()?;
         process.client().map_or_else(|| process.write_target(0), |client| client.route())

@@ -2,6 +2,7 @@
 
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::Program as _;
 use ha_lab_systems::ha::master_standby::GrayFailure;
 use ha_lab_systems::ha::pool::inspect::{BackendStatus, balancers, options, standing};
 use ha_lab_systems::ha::pool::{Balancer, Worker};

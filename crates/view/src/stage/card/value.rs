@@ -7,7 +7,7 @@ use crate::stage::card::text::Tone;
 
 impl View<'_> {
     /// Adds the value. On a compact card it takes the line of state, which stays beside it if that reports trouble and fits.
-    pub(in crate::stage) fn show_value(self, card: &mut Card) {
+    pub(crate) fn show_value(self, card: &mut Card) {
         let Some(value) =
             value_tag(self.player, card.machine, self.lang, self.names).filter(|_| card.form != Form::Collapsed)
         else {

@@ -14,6 +14,7 @@ use ha_lab_text::{Lang, Names};
 pub(super) use self::wires::is_cut;
 pub use self::wires::{LinkState, is_cut_at_far_end};
 use super::{Picture, View, Wire};
+use crate::families;
 use crate::stage::card::node::current_routes;
 use crate::stage::layout::StageLayout;
 use crate::stage::waiting::{Waiting, WaitingLinks};
@@ -51,7 +52,7 @@ pub(super) fn picture(view: View, waiting: Option<&Waiting>) -> Picture {
     let mut cards: Vec<_> =
         stage.places.iter().filter_map(|place| source.small_card(place)).chain(view.data_cards()).collect();
     cards.retain(|card| stage.subset.has(card.machine));
-    view.compare_with_record(&mut cards);
+    families::of_system(source.world.config()).for_each(|family| family.annotate(view, &mut cards));
     Picture {
         cards,
         wires: source.wires(waiting),

@@ -1,4 +1,4 @@
-//! The small cards of everything but the data nodes: clients, routers, a manager's members and other helpers.
+//! The small cards of everything but the data nodes: clients, routers and other helpers.
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
@@ -7,19 +7,14 @@ use ha_lab_systems::ha::fencing::{Fencer, Operator};
 use ha_lab_systems::ha::router::Dns;
 use ha_lab_systems::ha::storage::Storage;
 use ha_lab_text::stage::drawing::accepts;
-use ha_lab_text::stage::manager;
 use ha_lab_text::{Lang, cuts_power, machine_status, option_name, sentinel_believes, text, was_called};
 
 use super::Source;
-use crate::stage::card::cluster::routes;
+use crate::families;
 use crate::stage::card::node::Health;
 use crate::stage::card::parts::HEIGHTS;
-use crate::stage::card::text::SLIM;
 use crate::stage::layout::{Hub, Placement};
-use crate::stage::{Card, Form, HubLabel};
-
-/// Below this width, a balancer's routes are written without spaces.
-const NARROW_BALANCER: f64 = 200.0;
+use crate::stage::{Card, Form, HubLabel, View};
 
 /// Returns a short name for how clients find the master.
 pub(crate) fn router_name(lang: Lang, router: Router) -> &'static str {
@@ -31,30 +26,15 @@ pub(crate) fn router_name(lang: Lang, router: Router) -> &'static str {
     }
 }
 
-impl Source<'_> {
-    /// Returns the card of a machine on the stage, or `None` if it is a data node.
-    pub(super) fn small_card(&self, place: &Placement) -> Option<Card> {
-        match place.part {
-            Part::Data(_) => None,
-            Part::Client(_) => Some(Card { form: Form::Bare, ..self.view.card(place.machine) }),
-            Part::Member(_) => Some(self.member(place.machine)),
-            _ => Some(self.device(place)),
-        }
-    }
-
-    /// Returns the card of a manager's member. Outside the manager's box, its name says what it is.
-    fn member(&self, machine: MachineId) -> Card {
-        let mut card = self.view.member_card(machine);
-        let is_outside = self.stage.manager.as_ref().is_some_and(|frame| !frame.rect.overlaps(card.rect));
-        if is_outside && card.rect.w >= SLIM && self.names.own(machine).is_none() {
-            card.name = format!("{} {}", manager::texts(self.lang).server, card.name);
-        }
-        card
-    }
-
-    fn device(&self, &Placement { machine, part, rect }: &Placement) -> Card {
+impl View<'_> {
+    /// Returns the card of a router or a helper. While it is up, `line` may say what it is doing.
+    pub(crate) fn device_card(
+        &self,
+        &Placement { machine, part, rect }: &Placement,
+        line: impl FnOnce() -> Option<String>,
+    ) -> Card {
         let lang = self.lang;
-        let mut card = Card { has_kill_button: false, is_flat: rect.h < HEIGHTS[1], ..self.view.card(machine) };
+        let mut card = Card { has_kill_button: false, is_flat: rect.h < HEIGHTS[1], ..self.card(machine) };
         let kind = match part {
             Part::Witness => text!(lang, witness),
             Part::Proxy(_) => text!(lang, proxy),
@@ -64,32 +44,39 @@ impl Source<'_> {
         if !kind.is_empty() && self.names.own(machine).is_none() {
             card.name = format!("{kind} {}", card.name);
         }
-        let line = match part {
-            _ if card.health != Health::Up => return card,
-            Part::Proxy(_) => Some(match self.routes.iter().find(|(from, _)| *from == machine) {
-                Some((_, Some(to))) => self.towards(*to),
-                _ => text!(lang, no_target).to_owned(),
-            }),
-            Part::Balancer(_) => Some(self.shard_routes(machine, rect.w)),
-            _ => self.activity(machine),
-        };
-        card.line = line.unwrap_or_else(|| machine_status(lang, self.world.machine(machine).status()).to_owned());
+        if card.health == Health::Up {
+            card.line = line()
+                .unwrap_or_else(|| machine_status(lang, self.player.world().machine(machine).status()).to_owned());
+        }
         card
+    }
+}
+
+impl Source<'_> {
+    /// Returns the card of a machine on the stage, or `None` if it is a data node.
+    pub(super) fn small_card(&self, place: &Placement) -> Option<Card> {
+        match place.part {
+            Part::Data(_) => None,
+            Part::Client(_) => Some(Card { form: Form::Bare, ..self.view.card(place.machine) }),
+            _ if let Some(card) =
+                families::of_system(self.world.config()).find_map(|it| it.small_card(self.view, place)) =>
+            {
+                Some(card)
+            }
+            _ => Some(self.view.device_card(place, || self.line(place))),
+        }
+    }
+
+    fn line(&self, &Placement { machine, part, .. }: &Placement) -> Option<String> {
+        let Part::Proxy(_) = part else { return self.activity(machine) };
+        Some(match self.routes.iter().find(|(from, _)| *from == machine) {
+            Some((_, Some(to))) => self.towards(*to),
+            _ => text!(self.lang, no_target).to_owned(),
+        })
     }
 
     fn towards(&self, target: MachineId) -> String {
         format!("→ {}", self.names.name(self.lang, target))
-    }
-
-    /// Returns a balancer's route for each shard: "1 → A · 2 → B", or "1→A 2→B" on a narrow card.
-    fn shard_routes(&self, balancer: MachineId, width: f64) -> String {
-        let name = |to: Option<MachineId>| to.map_or_else(|| "?".to_owned(), |to| self.names.name(self.lang, to));
-        let (arrow, separator) = if width < NARROW_BALANCER { ("→", " ") } else { (" → ", " · ") };
-        if let [(_, to)] = routes(self.world, balancer)[..] {
-            return format!("→ {}", name(to));
-        }
-        let routes = (1..).zip(routes(self.world, balancer));
-        routes.map(|(shard, (_, to))| format!("{shard}{arrow}{}", name(to))).collect::<Vec<_>>().join(separator)
     }
 
     /// Says what a fencing device, operator, storage, Sentinel or DNS server is doing.

@@ -49,7 +49,7 @@ impl LinkState {
     }
 }
 
-pub(in crate::stage) fn is_cut(world: &World<Ha>, link: &Link) -> bool {
+pub(crate) fn is_cut(world: &World<Ha>, link: &Link) -> bool {
     let network = world.network();
     !link.pairs.iter().any(|(a, b)| network.passes(*a, *b) || network.passes(*b, *a))
 }

@@ -20,9 +20,10 @@ use ha_lab_systems::sort;
 pub(crate) use self::links::{Wiring, arc_depth};
 pub use self::options::StageOptions;
 use crate::drawing::geometry::{Path, Point, Rect};
+use crate::families;
 use crate::stage::Subset;
 use crate::stage::layout::network::Network;
-use crate::stage::service::{self, ServiceStage};
+use crate::stage::service::ServiceStage;
 
 /// How much a node's card shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -176,7 +177,7 @@ impl StageLayout {
     /// Like [`new`](Self::new), but also considers names, zones and a partition.
     pub(crate) fn with_options(layout: &Layout, router: RouterKind, size: (f64, f64), options: &StageOptions) -> Self {
         match &options.service {
-            Some(plan) => service::fit(layout, plan, size, (1.0, 1.0)).0,
+            Some(plan) => families::fit_tiers(layout, plan, size, (1.0, 1.0)).0,
             None => Self::build(layout, router, size, options, false),
         }
     }
@@ -232,6 +233,11 @@ impl StageLayout {
         self.subset.cards == ha_lab_engine::scenario::Cards::Minimal
     }
 
+    /// Whether the cards are those of a lock's contenders.
+    pub fn has_lock(&self) -> bool {
+        self.subset.cards == ha_lab_engine::scenario::Cards::Lock
+    }
+
     /// Returns a machine's bounds.
     pub fn rect(&self, machine: MachineId) -> Rect {
         self.places
@@ -269,7 +275,7 @@ impl StageLayout {
     /// partition ends in the gap.
     pub fn route(&self, from: MachineId, to: MachineId) -> (Path, bool) {
         if let Some(service) = &self.service {
-            return service.route(from, to);
+            return families::route(service, from, to);
         }
         if self.are_apart(from, to) {
             return (self.path_to_gap(from, to), false);

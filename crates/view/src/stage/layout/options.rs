@@ -9,6 +9,7 @@ use ha_lab_text::Names;
 
 use super::Density;
 use crate::export::figure::{TextStyle, width};
+use crate::families;
 use crate::stage::partition::Cuts;
 use crate::stage::service::Plan;
 use crate::stage::{Subset, manager, reduced};
@@ -59,7 +60,7 @@ impl StageOptions {
             without_buttons: false,
             subset: Subset::default(),
             reduced: None,
-            manager: manager::Plan::of(player.world(), names, &Subset::default()),
+            manager: None,
             has_variables: config.is_scripted(),
             ensemble,
             has_junction: matches!(config.router, Router::Discovery)
@@ -67,8 +68,14 @@ impl StageOptions {
             name_widths: names.machines().map(name_width).collect(),
             zones: player.scenario().network.zones.iter().map(machines_of).collect(),
             sides: Cuts::of(player.world()).sides(config),
-            service: config.has_tiers().then(|| Plan::of(player, names)),
+            service: None,
         }
+        .with_plans(player, names, &Subset::default())
+    }
+
+    fn with_plans(mut self, player: &Player, names: &Names, subset: &Subset) -> Self {
+        families::of_system(player.world().config()).for_each(|family| family.plan(&mut self, player, names, subset));
+        self
     }
 
     /// Leaves out what the scenario's author has hidden, for an embedded lab, a figure or a clip.
@@ -84,16 +91,15 @@ impl StageOptions {
             return self;
         }
         let subset = Subset::of(player, drawing);
-        let manager = manager::Plan::of(player.world(), names, &subset);
-        let has_manager = manager.as_ref().is_some_and(manager::Plan::has_rows);
-        let tiers = self.service.as_ref().map(|plan| plan.of_subset(player.run().layout(), &subset, has_manager));
+        let options = self.with_plans(player, names, &subset);
+        let has_manager = options.manager.as_ref().is_some_and(manager::Plan::has_rows);
+        let tiers = options.service.as_ref().map(|plan| plan.of_subset(player.run().layout(), &subset, has_manager));
         let has_rows = subset.cards == Cards::Minimal || matches!(tiers, Some(None));
         Self {
-            reduced: (has_rows && subset.queue.is_none()).then(|| reduced::Plan::of(player, names, &subset)),
-            service: tiers.flatten().or(self.service),
-            manager,
+            reduced: (has_rows && subset.queue.is_none()).then(|| reduced::later::plan(player, names, &subset)),
+            service: tiers.flatten().or(options.service),
             subset,
-            ..self
+            ..options
         }
     }
 

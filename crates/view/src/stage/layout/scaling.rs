@@ -2,8 +2,9 @@
 
 use ha_lab_systems::ha::Layout;
 
+use crate::families;
 use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
-use crate::stage::{lock, reduced, service};
+use crate::stage::reduced;
 
 const STEP: f64 = 0.05;
 /// The height up to which a phone shows the whole picture at once.
@@ -47,13 +48,13 @@ pub fn fit_stage(
     zoom: Zoom,
 ) -> (StageLayout, f64) {
     if let Some(queue) = &options.subset.queue {
-        return lock::fit(layout, queue, options, (width, height), (zoom.least, zoom.most));
+        return families::fit_lock(layout, queue, options, (width, height), (zoom.least, zoom.most));
     }
     if let Some(plan) = &options.reduced {
-        return reduced::fit(layout, plan, options, [&options.sides, &options.zones], (width, height));
+        return reduced::later::fit(layout, plan, options, [&options.sides, &options.zones], (width, height));
     }
     if let Some(plan) = &options.service {
-        return service::fit(layout, plan, (width, height), (zoom.least, zoom.most));
+        return families::fit_tiers(layout, plan, (width, height), (zoom.least, zoom.most));
     }
     let widest = if options.is_lesson { (width / ENLARGED_WIDTH / STEP).floor() * STEP } else { zoom.most };
     let mut scale = zoom.most.min(widest.max(1.0));

@@ -6,7 +6,6 @@ use ha_lab_engine::explain::can_communicate;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, LinkTraffic};
 use ha_lab_sim::{MachineId, Status, World};
-use ha_lab_systems::ha::client::Client;
 use ha_lab_systems::ha::config::ReplicationMode;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Node, Part};
@@ -184,8 +183,7 @@ impl<'a> Roles<'a> {
     }
 
     fn next_hop(&self, caller: MachineId) -> Option<MachineId> {
-        let node = self.process(caller)?;
-        node.client().and_then(Client::next_hop).or_else(|| node.app()?.next_hop())
+        self.process(caller).filter(|node| node.client().is_some() || node.app().is_some())?.write_target(0)
     }
 
     /// Returns the data nodes to which a caller sends its writes.

@@ -14,7 +14,7 @@ use crate::stage::card::text::{Badge, Flag, Icon, Tone};
 use crate::stage::{Card, Form, Gauge, Picture, View, WireState};
 
 /// Replaces what the workers' cards say by their part in the lock.
-pub(in crate::stage) fn show_contenders(view: View, picture: &mut Picture) {
+pub(crate) fn show_contenders(view: View, picture: &mut Picture) {
     let Some(lock) = Lock::of(view.player) else { return };
     for card in &mut picture.cards {
         if let Some(contender) = lock.contenders.iter().find(|contender| contender.machine == card.machine) {

@@ -20,7 +20,7 @@ const FLAT: (f64, f64, f64) = (28.0, 13.0, 30.0);
 const FLAT_WIDTH: f64 = 360.0;
 
 /// Returns the layout, and the largest scale at which it fits. A height of zero means any height.
-pub(in crate::stage) fn fit(
+pub(crate) fn fit(
     layout: &Layout,
     queue: &[MachineId],
     options: &StageOptions,

@@ -15,14 +15,14 @@ use ha_lab_systems::ha::{Config, Node};
 use ha_lab_text::stage::manager::lock_caption;
 use ha_lab_text::{Lang, Names};
 
-pub(super) use self::cards::show_contenders;
-pub(super) use self::layout::fit;
+pub(crate) use self::cards::show_contenders;
+pub(crate) use self::layout::fit;
 pub use self::marks::{Arrow, LockMarks, PADLOCK};
 use super::layout::StageLayout;
 use super::manager::{Reader, Status, node_name, sections};
 
 /// A lock as the manager has recorded it.
-pub(super) struct Lock {
+pub(crate) struct Lock {
     /// All workers: those in the queue in its order, and then the others.
     pub contenders: Vec<Contender>,
     pub has_queue: bool,
@@ -30,7 +30,7 @@ pub(super) struct Lock {
     token: Option<u32>,
 }
 
-pub(super) struct Contender {
+pub(crate) struct Contender {
     pub machine: MachineId,
     is_holder: bool,
     /// The name of its node in the queue.
@@ -52,7 +52,7 @@ enum Watch {
 
 /// A lease that the manager's leader is timing.
 #[derive(Clone, Copy)]
-pub(super) struct Lease {
+pub(crate) struct Lease {
     /// The share that is left.
     pub share: f64,
     left_us: Micros,

@@ -24,7 +24,7 @@ use crate::stage::{Card, Form, Tag, View};
 
 impl View<'_> {
     /// Adds to each card how it differs from the manager's record.
-    pub(in crate::stage) fn compare_with_record(&self, cards: &mut [Card]) {
+    pub(crate) fn compare_with_record(&self, cards: &mut [Card]) {
         let world = self.player.world();
         let Some(Committed { registry, .. }) = Committed::of(world) else { return };
         for card in cards {

@@ -99,7 +99,7 @@ impl Record {
     }
 }
 
-pub(in crate::stage) struct Reader<'a> {
+pub(crate) struct Reader<'a> {
     player: &'a Player,
     config: &'a Config,
     cluster: &'a ClusterConfig,
@@ -119,17 +119,12 @@ pub(super) fn watch(lang: Lang, path: Path) -> String {
     node_name(path).map_or_else(|| say::texts(lang).watches_all.to_owned(), |node| say::watches(lang, &node))
 }
 
-pub(in crate::stage) fn node_name(path: Path) -> Option<String> {
+pub(crate) fn node_name(path: Path) -> Option<String> {
     path.number().map(|number| format!("n_{number}"))
 }
 
 impl<'a> Reader<'a> {
-    pub(in crate::stage) fn new(
-        player: &'a Player,
-        state: &'a Committed<'a>,
-        names: &'a Names,
-        lang: Lang,
-    ) -> Option<Self> {
+    pub(crate) fn new(player: &'a Player, state: &'a Committed<'a>, names: &'a Names, lang: Lang) -> Option<Self> {
         let config = player.world().config();
         let of_registry =
             |(machine, note)| if let note::Note::Registry(note) = note { Some((machine, note)) } else { None };
@@ -146,7 +141,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the bar of a worker's lease. It has its time if it isn't being renewed, or with `shows_time`.
-    pub(in crate::stage) fn lease(&self, worker: u8, shows_time: bool) -> Row {
+    pub(crate) fn lease(&self, worker: u8, shows_time: bool) -> Row {
         let world = self.player.world();
         let Some(left_us) = session_time_left(world, worker).filter(|_| self.state.has_leader) else {
             let note = if self.state.registry.worker(worker).is_some() { self.t.paused } else { self.t.expired };
@@ -224,7 +219,7 @@ impl<'a> Reader<'a> {
         [heading(title)].into_iter().chain(rows).collect()
     }
 
-    pub(in crate::stage) fn was_woken(&self, machine: MachineId) -> bool {
+    pub(crate) fn was_woken(&self, machine: MachineId) -> bool {
         self.recent.iter().any(|(own, note)| *own == machine && matches!(note, Note::NodeFired { .. }))
     }
 
@@ -239,7 +234,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the nodes of the queue in order, each with its worker.
-    pub(in crate::stage) fn numbered_nodes(&self) -> Vec<(Path, u8)> {
+    pub(crate) fn numbered_nodes(&self) -> Vec<(Path, u8)> {
         let tree =
             self.state.member.map_or_else(|| Tree::provision(self.config), |member| member.applied().tree.clone());
         let owned = tree.nodes().filter_map(|(path, node)| Some((path, node.owner?)));
@@ -294,7 +289,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the path that a worker watches.
-    pub(in crate::stage) fn watch_of(&self, worker: MachineId) -> Option<Path> {
+    pub(crate) fn watch_of(&self, worker: MachineId) -> Option<Path> {
         let members = self.config.layout.members.iter().filter_map(|id| member(self.player.world().machine(*id)));
         members.flat_map(|member| member.watches_of(worker)).next()
     }
@@ -347,7 +342,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    pub(in crate::stage) fn shard(&self, number: u8) -> Shard {
+    pub(crate) fn shard(&self, number: u8) -> Shard {
         let mut shard = self.state.registry.shard(number).copied().unwrap_or_default();
         for note in self.logged_changes() {
             if let Note::Assigned { shard: own, worker, token } | Note::HandedOver { shard: own, to: worker, token, .. } =

@@ -16,7 +16,6 @@ use ha_lab_text::data::Labels;
 use ha_lab_text::export::embed;
 use ha_lab_text::text;
 
-pub(crate) use self::layout::fit;
 pub(crate) use self::plan::Plan;
 use super::{Card, Form, Gauge, Picture, View, database};
 use crate::stage::card::checks::holds_vip;
@@ -33,7 +32,30 @@ pub struct Reduced {
     whole: StageLayout,
 }
 
-pub(super) fn picture(view: View, reduced: &Reduced, waiting: Option<&Waiting>) -> Picture {
+/// The entry points, which the page fetches on demand: only lessons and embedded labs have this stage.
+pub mod later {
+    use ha_lab_engine::player::Player;
+    use ha_lab_systems::ha::Layout;
+    use ha_lab_text::Names;
+
+    use super::{MachineId, Picture, Plan, Reduced, StageLayout, View, Waiting};
+    use crate::stage::Subset;
+    use crate::stage::layout::StageOptions;
+
+    ha_lab_systems::on_demand! {
+        pub(crate) fn plan(player: &Player, names: &Names, subset: &Subset) -> Plan = Plan::of;
+        pub(crate) fn fit(
+            layout: &Layout,
+            plan: &Plan,
+            options: &StageOptions,
+            areas: [&[Vec<MachineId>]; 2],
+            size: (f64, f64),
+        ) -> (StageLayout, f64) = super::layout::fit;
+        pub(crate) fn picture(view: View, reduced: &Reduced, waiting: Option<&Waiting>) -> Picture = super::picture;
+    }
+}
+
+fn picture(view: View, reduced: &Reduced, waiting: Option<&Waiting>) -> Picture {
     let whole = View { stage: &reduced.whole, ..view }.bare_picture(waiting).cards;
     let card = |place: &Placement| {
         let full = whole

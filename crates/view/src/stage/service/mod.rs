@@ -23,7 +23,7 @@ pub(crate) use self::fit::fit;
 pub use self::flow::Moving;
 pub(crate) use self::flow::moving;
 pub use self::gauge_choice::GaugeChoice;
-pub(super) use self::picture::picture;
+pub(crate) use self::picture::picture;
 pub use self::picture::{Heading, Label, Load, Tiers, Zone, ZoneLink};
 pub(crate) use self::plan::Plan;
 pub use self::plan::{Condition, conditions};

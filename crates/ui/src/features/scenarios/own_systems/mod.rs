@@ -92,8 +92,11 @@ impl OwnSystems {
                 self.rows =
                     self.list.list().map(|(system, is_stored)| Row::new(system, is_stored, lab.lang())).collect();
             }
-            // Any earlier, the notice would be behind a dialog, or be replaced by that of the change itself.
-            Event::Frame { .. } if lab.dialog().is_none() => self.report_loss(lab),
+            // Any earlier, the notice would be behind a dialog, or be replaced by that of the change itself. Its file needs
+            // a run of the system.
+            Event::Frame { .. } if lab.dialog().is_none() && ha_lab_engine::families::is_installed() => {
+                self.report_loss(lab)
+            }
             _ => {}
         }
     }

@@ -61,7 +61,7 @@ pub struct Label {
     pub size: f64,
 }
 
-pub(in crate::stage) fn picture(view: View, service: &ServiceStage, waiting: Option<&Waiting>) -> Picture {
+pub(crate) fn picture(view: View, service: &ServiceStage, waiting: Option<&Waiting>) -> Picture {
     let (View { player, stage, names, lang, .. }, world) = (view, view.player.world());
     let recorder = player.metrics_recorder();
     let counts = recorder.sent_calls().map_or_default(|tiers| tiers.last_second(player.now()));

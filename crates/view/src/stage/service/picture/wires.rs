@@ -1,7 +1,6 @@
 //! The links between machines, with a width that shows their measured traffic.
 
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::client::Client;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::ha::protection::{Breaker, BreakerState, Guard};
@@ -152,7 +151,8 @@ impl Source<'_> {
         let is_route = |&(from, to): &(MachineId, MachineId)| {
             let next = self
                 .process(from)
-                .and_then(|node| node.client().and_then(Client::next_hop).or_else(|| node.app()?.next_hop()));
+                .filter(|node| node.client().is_some() || node.app().is_some())
+                .and_then(|node| node.write_target(0));
             next == Some(to) || routes.contains(&(from, Some(to)))
         };
         // Of the links to a database, only the one in use has the breaker.

@@ -10,6 +10,7 @@ use ha_lab_sim::{
 };
 
 use super::super::{Note, Registrar, Registry, RegistryCommand, Revision};
+use crate::ha::Program as _;
 use crate::ha::config::{
     ClientConfig, Decision, Detection, Durability, Fallback, Fencing, NodeConfig, Part, Replication, ReplicationMode,
     Router, SilenceLimit, Standby, SystemKind,
@@ -98,7 +99,7 @@ impl System for TestSystem {
 }
 
 impl Process<TestSystem> for Actor {
-    fn step(&mut self, now: LocalTime, input: Input<TestSystem>, _: &mut Rng, out: &mut Outbox<TestSystem>) {
+    fn step(&mut self, now: LocalTime, input: Input<TestSystem>, rng: &mut Rng, out: &mut Outbox<TestSystem>) {
         // The processes belong to another `System`, so they need their own outbox, which continues this one's tickets.
         let mut inner = Outbox::<Ha>::detached();
         while inner.next_ticket() < out.next_ticket() {
@@ -107,7 +108,7 @@ impl Process<TestSystem> for Actor {
         let skip = inner.items().len();
         let input = translated(input);
         match &mut self.kind {
-            Kind::Member(member) => member.step(now, input, self.first, &mut inner),
+            Kind::Member(member) => member.step(now, input, self.first, rng, &mut inner),
             Kind::Client(client) => client.step(now, &input, self.first, &mut inner),
         }
         for item in inner.items()[skip..].iter().cloned() {

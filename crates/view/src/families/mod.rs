@@ -1,0 +1,108 @@
+//! The list of the families of systems, with what each draws. The page fetches that code on demand.
+
+mod cluster;
+mod service;
+
+use ha_lab_engine::explain::Situation;
+use ha_lab_engine::player::Player;
+use ha_lab_sim::{MachineId, World};
+use ha_lab_systems::ha::{Config, Family, Ha, Layout};
+use ha_lab_text::stage::manager::ShardNews;
+use ha_lab_text::{Names, NodeActivity};
+
+pub use self::later::conditions;
+pub(crate) use self::later::*;
+use crate::drawing::geometry::Path;
+use crate::stage::layout::{Placement, StageLayout, StageOptions};
+use crate::stage::lock::Lock;
+use crate::stage::service::{Condition, Moving, Plan, ServiceStage};
+use crate::stage::waiting::Waiting;
+use crate::stage::{Card, Picture, Subset, View};
+
+/// Each client group or router, and the machine to which it sends requests now.
+pub(crate) type Routes = Vec<(MachineId, Option<MachineId>)>;
+
+/// What a family draws in its own way. If no family of a system answers, it is drawn like a master with its standbys.
+pub(crate) trait Stage {
+    /// Adds the boxes that the layout needs for it, of which this subset is drawn.
+    fn plan(&self, _options: &mut StageOptions, _player: &Player, _names: &Names, _subset: &Subset) {}
+
+    /// Returns the whole picture.
+    fn picture(&self, _view: View, _waiting: Option<&Waiting>) -> Option<Picture> {
+        None
+    }
+
+    /// Returns the cards of all data nodes.
+    fn data_cards(&self, _view: View) -> Option<Vec<Card>> {
+        None
+    }
+
+    /// Returns the card of a machine that isn't a data node.
+    fn small_card(&self, _view: View, _place: &Placement) -> Option<Card> {
+        None
+    }
+
+    /// Adds to the cards, after all have been made.
+    fn annotate(&self, _view: View, _cards: &mut [Card]) {}
+
+    /// Returns what a data node that is up is doing.
+    fn activity(&self, _player: &Player, _node: MachineId) -> Option<NodeActivity> {
+        None
+    }
+
+    /// Returns where requests go now.
+    fn routes(&self, _world: &World<Ha>) -> Option<Routes> {
+        None
+    }
+
+    /// Returns what the caption says about shards.
+    fn shard_news(&self, _player: &Player, _situation: &Situation) -> Option<ShardNews> {
+        None
+    }
+}
+
+/// A family that draws nothing in its own way, or not on this stage.
+struct Usual;
+
+impl Stage for Usual {}
+
+/// Returns what a system's families draw, in the order in which their answers count.
+pub(crate) fn of_system(config: &Config) -> impl Iterator<Item = &'static dyn Stage> {
+    config.families().map(stage)
+}
+
+/// Lets a split page run and draw every system.
+pub fn install() {
+    ha_lab_engine::families::install();
+    later::install();
+}
+
+mod later {
+    #[allow(clippy::wildcard_imports, reason = "it is a part of this list")]
+    use super::*;
+    use crate::stage::{lock, service};
+
+    ha_lab_systems::on_demand! {
+        pub(super) fn stage(family: Family) -> &'static dyn Stage = |family| match family {
+            Family::PaperRaft | Family::Kubernetes => &Usual,
+            Family::Cluster => &cluster::Cluster,
+            Family::Service => &super::service::Service,
+        };
+
+        // The others are for a layout that has a service's tiers, a manager's box or a lock.
+        pub(crate) fn fit_tiers(layout: &Layout, plan: &Plan, size: (f64, f64), zoom: (f64, f64)) -> (StageLayout, f64) = service::fit;
+        pub(crate) fn route(tiers: &ServiceStage, from: MachineId, to: MachineId) -> (Path, bool) = ServiceStage::route;
+        pub(crate) fn moving(player: &Player, stage: &StageLayout, speed_permille: u32, is_calm: bool) -> Vec<Moving> = service::moving;
+        /// See [`service::conditions`].
+        pub fn conditions(world: &World<Ha>) -> Vec<Condition> = service::conditions;
+        pub(crate) fn lock(player: &Player) -> Option<Lock> = Lock::of;
+        pub(crate) fn fit_lock(
+            layout: &Layout,
+            queue: &[MachineId],
+            options: &StageOptions,
+            size: (f64, f64),
+            zoom: (f64, f64),
+        ) -> (StageLayout, f64) = lock::fit;
+        pub(crate) fn show_contenders(view: View, picture: &mut Picture) = lock::show_contenders;
+    }
+}
