@@ -17,7 +17,7 @@ use std::rc::Rc;
 
 use ha_lab_sim::{MachineId, System, World};
 
-use crate::ha::config::{Config, Decision, SystemKind};
+use crate::ha::config::{Config, SystemKind};
 use crate::ha::inspect::current_master;
 use crate::ha::shape::{Decider, Masters};
 use crate::ha::{Durable, Ha, limits};
@@ -86,13 +86,11 @@ impl Durable {
     /// Returns the disk of a data node that is being added. `config` includes it, and the world's configuration doesn't yet.
     pub fn of_added_node(world: &World<Ha>, config: &Rc<Config>, machine: MachineId) -> Self {
         let first = config.layout.data[0];
-        let disk = match (&config.system, &config.nodes.decision) {
-            // A Redis replica is told whom to follow (`replicaof`).
-            (SystemKind::MasterStandby, Decision::Sentinels(_)) => {
-                Self { voted_for: current_master(world).or(Some(first)), ..Self::default() }
-            }
-            (SystemKind::MasterStandby, _) => Self::default(),
-            _ => Ha::provision(config, machine),
+        let disk = if config.system == SystemKind::MasterStandby {
+            let master = config.names_first_master().then(|| current_master(world).unwrap_or(first));
+            Self { voted_for: master, ..Self::default() }
+        } else {
+            Ha::provision(config, machine)
         };
         Self { bad_release: world.machine(first).disk().image().bad_release, ..disk }
     }

@@ -424,7 +424,7 @@ impl Program for Proxy {
             let checks = query.checks(index, count.saturating_sub(done), options.check_us, each_us);
             // An agent answers the checks, and can be down while its database serves.
             let agent = Wait::Answer(node, Goal::Check { deep: false });
-            if passes && self.config.agent().is_some() { Wait::each([agent, checks]) } else { checks }
+            if passes && self.config.checks_ask_agent() { Wait::each([agent, checks]) } else { checks }
         };
         match (query.goal, self.target()) {
             (Goal::Serve | Goal::Call(_), _) if query.is_read && self.config.spreads_reads() => {

@@ -345,11 +345,11 @@ impl Voter {
         out.decides(|| {
             let silent =
                 self.master.into_iter().chain(self.chosen).map(|it| Reason::Silence(it, Topic::Heartbeat, None));
-            // A monitor's rules can set the timer again, so it isn't the whole silence.
+            // A product's rules can set the timer again, so it isn't the whole silence.
             let waited = Reason::Waited(now.since(self.detector.heard_at()));
             let (decision, timer) = match self.master.filter(|_| self.chosen.is_none()) {
-                Some(master) if config.has_external_monitor() => (D::MonitorMisses { master }, waited),
-                Some(_) => (D::MissesHeartbeat, if config.monitor().is_some() { waited } else { Reason::Timer }),
+                Some(master) if let Some(decision) = hooks::decision_on_silence(config, master) => (decision, waited),
+                Some(_) => (D::MissesHeartbeat, Reason::Timer),
                 None => (D::MissesMaster, Reason::Timer),
             };
             (decision, silent.chain([timer]).collect())

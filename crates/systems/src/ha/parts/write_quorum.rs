@@ -77,7 +77,10 @@ impl WriteQuorum {
 
     /// Returns the quorum of a master with these options.
     pub fn of(nodes: &crate::ha::config::NodeConfig) -> Self {
-        Self { lowers_count: nodes.agent().is_some(), ..Self::new(nodes.replication, nodes.standbys) }
+        Self {
+            lowers_count: crate::ha::products::hooks::lowers_sync_count(nodes),
+            ..Self::new(nodes.replication, nodes.standbys)
+        }
     }
 
     /// Returns the quorum with a minimum size of the in-sync set, if writes wait for such a set.

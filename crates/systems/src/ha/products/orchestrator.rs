@@ -9,6 +9,7 @@ use super::mysql::topology::is_replaced;
 use crate::ha::config::{Config, Router};
 use crate::ha::master_standby::DataNode;
 use crate::ha::message::{InSync, Message};
+use crate::ha::parts::durable::Durable;
 use crate::ha::product::ProductKind;
 use crate::ha::system::Ha;
 use crate::ha::wait::{Goal, Wait};
@@ -18,13 +19,28 @@ use crate::ha::wait::{Goal, Wait};
 pub struct Report(Option<(u8, LocalTime)>);
 
 impl Report {
-    /// Returns the nodes that all have to agree to a failover, in place of a majority.
-    pub fn reachable(self) -> Option<u8> {
-        self.0.map(|(nodes, _)| nodes)
+    /// Returns the state of a node that has just started, if orchestrator monitors it.
+    pub(in crate::ha::products) fn start(config: &Config, _: &Durable) -> Option<Self> {
+        config.runs(ProductKind::Orchestrator).then(Self::default)
     }
+}
 
-    pub(crate) fn expire(&mut self, now: LocalTime) {
-        self.0.take_if(|(_, until)| *until < now);
+/// Returns the nodes that all have to agree to a failover, in place of a majority.
+pub(crate) fn reachable(server: &DataNode) -> Option<u8> {
+    server.product.get::<Report>()?.0.map(|(nodes, _)| nodes)
+}
+
+/// Forgets the report if it has expired.
+pub(crate) fn expire(server: &mut DataNode, now: LocalTime) {
+    if let Some(Report(report)) = server.product.get_mut() {
+        report.take_if(|(_, until)| *until < now);
+    }
+}
+
+/// Replaces the report.
+pub(crate) fn set_report(server: &mut DataNode, report: Report) {
+    if let Some(own) = server.product.get_mut() {
+        *own = report;
     }
 }
 
@@ -39,13 +55,13 @@ pub(crate) fn report_reachable(config: &Config, node: usize, up: u8, out: &mut O
 
 /// Stores a message if it is such a report, and returns whether it was.
 pub(crate) fn takes_report(server: &mut DataNode, now: LocalTime, from: MachineId, body: &Message) -> bool {
-    server.products.orchestrator.expire(now);
+    expire(server, now);
     let (Message::SetInSync { set, .. }, Router::Proxy(proxy)) = (body, &server.config.router) else { return false };
     let is_report =
         server.config.rejoins_by_hand() && !is_replaced(server) && server.config.layout.proxies.contains(&from);
     if is_report {
         let until = now.after(2 * proxy.check_us + proxy.check_timeout_us);
-        server.products.orchestrator = Report(Some((set.members, until)));
+        set_report(server, Report(Some((set.members, until))));
     }
     is_report
 }
@@ -53,8 +69,7 @@ pub(crate) fn takes_report(server: &mut DataNode, now: LocalTime, from: MachineI
 /// Returns the wait for a report, which replaces the votes of a majority.
 pub(crate) fn wait_for_report(server: &DataNode) -> Wait {
     let layout = &server.config.layout;
-    let is_awaited =
-        server.config.runs(ProductKind::Orchestrator) && server.products.orchestrator.reachable().is_none();
+    let is_awaited = server.config.runs(ProductKind::Orchestrator) && reachable(server).is_none();
     let report = Wait::answers(1, layout.proxies.iter().copied(), Goal::Promote(server.me));
     let are_few = Wait::answers(layout.majority() - 1, server.other_voters(), Goal::Reply).fails();
     Wait::each([are_few, report]).possible_if(is_awaited)

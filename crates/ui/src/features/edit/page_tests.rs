@@ -3,8 +3,8 @@
 use ha_lab_sim::MachineId;
 
 use super::Msg;
-use crate::headless::Headless;
 use crate::core::{Effect, Event};
+use crate::headless::Headless;
 
 #[test]
 fn a_name_is_checked_and_survives_a_changed_setting_and_a_reload() {

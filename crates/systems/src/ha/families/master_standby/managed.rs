@@ -185,9 +185,9 @@ impl DataNode {
     /// Whether this node was master under `token` and stepped down without losing the shard: in failsafe mode, while it
     /// couldn't renew its session, or because its database crashed.
     fn has_resigned(&self, token: u32) -> bool {
-        (self.is_failsafe() || self.config.resumes_leases() || self.config.agent().is_some())
+        let can_resume = (self.is_failsafe() || self.config.resumes_leases()) && self.voter.master_epoch == token;
+        (can_resume || hooks::has_kept_lock(self, token))
             && self.state == State::Standby
-            && (self.voter.master_epoch == token || self.config.agent().is_some() && self.voter.epoch == token)
             && self.ownership.handed_over.is_none()
     }
 
@@ -301,7 +301,7 @@ impl DataNode {
 
     /// Returns how the previous owner is fenced after the manager reassigns its shard.
     pub(super) fn fenced_by_manager(&self) -> FencedBy {
-        if self.config.agent().is_some() && self.ownership.was_last_owner {
+        if hooks::replaces_itself(self) {
             FencedBy::SameNode
         } else if self.config.checks_claims() {
             FencedBy::Lease

@@ -63,7 +63,7 @@ pub use shared_storage::Stored;
 use shutdown::Shutdown;
 use standby::Standby;
 
-use crate::ha::config::{Config, Decision};
+use crate::ha::config::Config;
 use crate::ha::inspect::Role;
 use crate::ha::manager::LogRef;
 use crate::ha::message::{Command, Message, Pos, Snapshot, Timer};
@@ -77,7 +77,7 @@ use crate::ha::parts::shutdown::Stop;
 use crate::ha::parts::voter::{AfterSync, VoteRequest, Voter};
 use crate::ha::product::Hold;
 pub use crate::ha::products::hooks::expel_detection;
-use crate::ha::products::hooks::{self, ProductStates};
+use crate::ha::products::hooks::{self, ProductState};
 use crate::ha::program::Program;
 use crate::ha::shape::{Decider, Masters, Shape};
 use crate::ha::system::Ha;
@@ -132,7 +132,7 @@ pub struct DataNode {
     poisoned: bool,
 
     script: Option<Box<Scripted>>,
-    pub(in crate::ha) products: ProductStates,
+    pub(in crate::ha) product: ProductState,
 }
 
 impl DataNode {
@@ -163,7 +163,7 @@ impl DataNode {
             gray: Gray::new(durable),
             poisoned: log.poison(last.index).is_some(),
             script: config.is_scripted().then(|| Box::new(Scripted::new(durable))),
-            products: ProductStates::new(durable),
+            product: ProductState::new(&config, durable),
             config,
             log,
         }
@@ -318,11 +318,6 @@ impl DataNode {
             hooks::disconnected(self, now, reason, out);
             self.standby.linked = false;
         }
-    }
-
-    /// Whether Sentinels choose the master.
-    pub(in crate::ha) fn has_sentinels(&self) -> bool {
-        matches!(self.config.nodes.decision, Decision::Sentinels(_))
     }
 
     /// Whether this is the only data node, with nobody to ask and nobody to fence.

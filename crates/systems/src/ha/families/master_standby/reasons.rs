@@ -29,17 +29,17 @@ impl DataNode {
             let answer = |voter| Reason::Answer(voter, candidate.topic(), Some(candidate.epoch));
             let answers = self.other_voters().into_iter().filter(has_voted).map(answer);
             let voters = self.config.layout.voters().filter(|voter| self.is_voter(*voter)).count() as u8;
-            let has_monitor = self.config.has_external_monitor();
+            let promotion = hooks::promotion_behind_vote(self);
             let decision = if candidate.pre {
                 Decision::Implied(Role::Agrees)
-            } else if candidate.handover != 0 && !self.config.has_messages_on(Topic::Vote) && !has_monitor {
+            } else if candidate.handover != 0 && !self.config.has_messages_on(Topic::Vote) && promotion.is_none() {
                 // A group swaps the roles without a new view.
                 Decision::Implied(Role::Wins)
             } else if hooks::resumes_after_restart(self) {
-                // The monitor has nothing to do.
+                // Nobody has to decide that.
                 return (Decision::Implied(Role::Wins), Vec::new());
-            } else if has_monitor {
-                Decision::MonitorPromotes { node: self.me }
+            } else if let Some(promotion) = promotion {
+                promotion
             } else {
                 Decision::Wins { epoch: Some(candidate.epoch), votes: self.count_voters(candidate.votes) as u8, voters }
             };
@@ -61,8 +61,7 @@ impl DataNode {
 
     /// Reports that a round has ended without a majority.
     pub(super) fn explain_defeat(&self, candidate: &Candidate, out: &mut Outbox<Ha>) {
-        // The real monitor makes no such attempt.
-        if self.config.has_external_monitor() {
+        if hooks::promotion_behind_vote(self).is_some() {
             return;
         }
         out.decides(|| {

@@ -132,9 +132,7 @@ impl DataNode {
     }
 
     fn answer_as_standby(&mut self, id: RequestId, op: Op, out: &mut Outbox<Ha>) -> Answer {
-        // An agent demotes its database to a read-only standby, and clients that are still connected can read from it.
-        let is_demoted = self.config.agent().is_some() && self.voter.master.is_none() && self.voter.master_epoch > 0;
-        if (self.reads_here(id, op) || is_demoted && op.kind == OpKind::Read)
+        if (self.reads_here(id, op) || hooks::is_demoted(self) && op.kind == OpKind::Read)
             && self.state == State::Standby
             && self.voter.remembers
         {

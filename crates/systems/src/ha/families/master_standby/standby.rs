@@ -61,7 +61,7 @@ impl DataNode {
             _ => {}
         }
         self.heard_from_master(now, from, epoch, out);
-        if self.config.answers_heartbeats() && (epoch >= self.voter.epoch || self.has_sentinels()) {
+        if self.config.answers_heartbeats() && (epoch >= self.voter.epoch || hooks::answers_old_masters(self)) {
             let granted = self.voter.grant_lease(&self.config, now, epoch);
             out.datagram(from, Message::HeartbeatReply { epoch, round, granted });
         }

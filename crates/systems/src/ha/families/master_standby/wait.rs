@@ -213,8 +213,8 @@ impl DataNode {
     /// Returns what a standby waits for before it is chosen.
     fn wait_for_decision(&self, query: Query<'_>) -> Wait {
         let layout = &self.config.layout;
-        if self.has_sentinels() {
-            return Wait::answers(1, layout.sentinels.iter().copied(), Goal::Promote(self.me));
+        if let Some(order) = hooks::wait_for_order(self) {
+            return order;
         }
         let is_in_sync = !self.config.agrees_in_sync() || self.voter.in_sync.has(self.index);
         let pause = self.deferral(query.now).filter(|(why, _)| *why == Deferral::Cooldown);

@@ -34,7 +34,7 @@ fn preferred(server: &DataNode, now: LocalTime, candidate: MachineId) -> u8 {
     let is_eligible = |node: &u8| match usize::from(*node) {
         node if server.voter.master == Some(server.config.layout.data[node]) => false,
         node if node == server.index => may_lead(server),
-        node => server.products.group.peers.get(node).is_some_and(|peer| peer.said.may_lead),
+        node => super::own(server).peers.get(node).is_some_and(|peer| peer.said.may_lead),
     };
     bits(indexes(members & view::heard(server, now) & ((1 << candidate) - 1)).filter(is_eligible))
 }

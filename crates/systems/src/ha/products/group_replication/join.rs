@@ -5,6 +5,7 @@
 
 use ha_lab_sim::{CloseReason, Domain, LocalTime, MachineId, Micros, Outbox, Rng};
 
+use super::Member;
 use super::view::{self, TICK_US};
 use super::{Peer, Timer, members};
 use crate::ha::master_standby::DataNode;
@@ -20,12 +21,12 @@ const RECONNECTION_US: Micros = 2 * TICK_US;
 
 /// Returns the newcomers that don't hear all of these members.
 pub(super) fn incomplete(server: &DataNode, newcomers: u8, members: u8) -> u8 {
-    bits(indexes(newcomers).filter(|node| members & !server.products.group.peers[usize::from(*node)].said.hears != 0))
+    bits(indexes(newcomers).filter(|node| members & !super::own(server).peers[usize::from(*node)].said.hears != 0))
 }
 
 /// Whether writes wait for a state exchange.
 pub(super) fn blocks_writes(server: &DataNode) -> bool {
-    server.products.group.is_exchanging || blockers(server) != 0
+    server.product.get::<Member>().is_some_and(|own| own.is_exchanging) || blockers(server) != 0
 }
 
 fn blockers(server: &DataNode) -> u8 {
@@ -34,7 +35,7 @@ fn blockers(server: &DataNode) -> u8 {
 
 /// Notes a peer that has closed its connections as it went silent. A machine that has crashed leaves them open.
 pub(super) fn on_closed(server: &mut DataNode, now: LocalTime, peer: usize, reason: CloseReason) {
-    let peer = server.products.group.peer(peer);
+    let peer = super::own_mut(server).peer(peer);
     peer.has_closed |= reason == CloseReason::Reset && peer.heard_at.is_some_and(|at| now.since(at) <= TICK_US);
 }
 
@@ -42,10 +43,10 @@ pub(super) fn on_closed(server: &mut DataNode, now: LocalTime, peer: usize, reas
 /// half of the recorded runs.
 pub(super) fn begin_exchange(server: &mut DataNode, now: LocalTime, node: u8, out: &mut Outbox<Ha>) {
     let mut rng = rng(server, now);
-    let peer = server.products.group.peer(node.into());
+    let peer = super::own_mut(server).peer(node.into());
     let is_broken = !std::mem::take(&mut peer.has_closed) && peer.said.is_quick_restart && rng.below(2) == 0;
     let (least_us, most_us) = if is_broken { (RECONNECTION_US, RECONNECTION_US + TICK_US) } else { (0, EXCHANGE_US) };
-    server.products.group.is_exchanging = true;
+    super::own_mut(server).is_exchanging = true;
     out.set_timer(NodeTimer::Group(Timer::Exchange), least_us, most_us);
 }
 
@@ -54,7 +55,7 @@ pub(super) fn begin_exchange(server: &mut DataNode, now: LocalTime, node: u8, ou
 /// election waits for the state exchange.
 pub(crate) fn delay_promotion_us(server: &mut DataNode, now: LocalTime) -> Micros {
     let mut rng = rng(server, now);
-    let peers = &mut server.products.group.peers;
+    let Some(Member { peers, .. }) = server.product.get_mut() else { return 0 };
     let is_asking = |peer: &Peer| peer.asked_at.is_some_and(|at| now.since(at) < 2 * TICK_US);
     let old_primary =
         indexes(server.shutdown.absent).map(usize::from).find(|node| peers.get(*node).is_some_and(is_asking));
@@ -68,7 +69,7 @@ fn rng(server: &DataNode, now: LocalTime) -> Rng {
 }
 
 pub(super) fn end_exchange(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
-    server.products.group.is_exchanging = false;
+    super::own_mut(server).is_exchanging = false;
     server.commit(now, out);
 }
 

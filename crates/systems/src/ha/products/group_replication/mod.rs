@@ -19,6 +19,7 @@ use crate::ha::config::{Config, Detection, SilenceLimit};
 use crate::ha::master_standby::{DataNode, Master, State, data_nodes_of};
 use crate::ha::message::{Message as NodeMessage, Timer as NodeTimer};
 use crate::ha::note;
+use crate::ha::parts::durable::Durable;
 use crate::ha::parts::voter::VoteRequest;
 use crate::ha::parts::write_quorum::Confirmations;
 use crate::ha::product::{Hold, ProductKind};
@@ -60,6 +61,11 @@ struct Peer {
 }
 
 impl Member {
+    /// Returns the state of a node that has just started, if it is a member of a group.
+    pub(in crate::ha::products) fn start(config: &Config, _: &Durable) -> Option<Self> {
+        runs(config).then(Self::default)
+    }
+
     fn peer(&mut self, node: usize) -> &mut Peer {
         self.peers.resize(self.peers.len().max(node + 1), Peer::default());
         &mut self.peers[node]
@@ -87,10 +93,10 @@ pub(crate) fn start(server: &mut DataNode, now: LocalTime, first: bool, out: &mu
     out.set_timer(NodeTimer::Group(Timer::Tick), view::TICK_US, 2 * view::TICK_US);
     if first {
         for node in indexes(members(server)) {
-            server.products.group.peer(node.into()).heard_at = Some(now);
+            own_mut(server).peer(node.into()).heard_at = Some(now);
         }
     } else {
-        server.products.group.has_restarted = true;
+        own_mut(server).has_restarted = true;
         leave_group(server, out);
     }
 }
@@ -123,11 +129,11 @@ fn takes_message(
         NodeMessage::Group(ref message) if let Some(sender) = server.config.layout.data_index(from) => {
             match &**message {
                 Message::Alive(alive) => view::on_alive(server, now, sender, *alive, out),
-                Message::Left if server.products.group.left & members(server) == 0 => {
-                    server.products.group.left = 1 << sender;
+                Message::Left if own(server).left & members(server) == 0 => {
+                    own_mut(server).left = 1 << sender;
                 }
                 Message::Left => {}
-                Message::Join => server.products.group.peer(sender).asked_at = Some(now),
+                Message::Join => own_mut(server).peer(sender).asked_at = Some(now),
                 Message::Log(log) => election::learn(server, log, out),
             }
             true
@@ -148,8 +154,8 @@ fn takes_message(
 
 /// Lets a new primary remove a member that has expelled itself, which counts as agreeing.
 pub(crate) fn inherit_departure(server: &mut DataNode) {
-    if let State::Master(master) = &mut server.state {
-        let left = std::mem::take(&mut server.products.group.left) & master.in_sync.members;
+    if let (State::Master(master), Some(own)) = (&mut server.state, server.product.get_mut::<Member>()) {
+        let left = std::mem::take(&mut own.left) & master.in_sync.members;
         master.shot |= u32::from(left);
         server.shutdown.absent |= left;
     }
@@ -183,8 +189,8 @@ pub(crate) fn lacks_messages_on(config: &Config, topic: Topic) -> bool {
 
 /// Returns the group's members as a bit set, and how many of them are a majority.
 pub fn electorate(server: &DataNode) -> Option<(u8, usize)> {
-    let members = server.voter.in_sync.members & !server.products.group.left;
-    runs(&server.config).then(|| (members, majority_of(members)))
+    let members = server.voter.in_sync.members & !server.product.get::<Member>()?.left;
+    Some((members, majority_of(members)))
 }
 
 /// Returns how long a member waits before an election. When the primary leaves, all get the new view first, so none is refused
@@ -299,4 +305,12 @@ pub(crate) fn bootstrap_group(server: &mut DataNode, now: LocalTime, out: &mut O
         }
         _ => {}
     }
+}
+
+fn own(node: &DataNode) -> &Member {
+    node.product.get().expect("the node is a member of a group")
+}
+
+fn own_mut(node: &mut DataNode) -> &mut Member {
+    node.product.get_mut().expect("the node is a member of a group")
 }

@@ -10,6 +10,7 @@
 
 use ha_lab_sim::{LocalTime, Micros, Outbox};
 
+use super::Member;
 use super::{Alive, Message, Note, SUSPICION_US, Timer, join, majority_of, members, send, set_timer};
 use crate::ha::decision::{Decision, Explain as _, Reason, Role};
 use crate::ha::master_standby::{DataNode, State};
@@ -53,14 +54,14 @@ fn expel_us(server: &DataNode) -> Micros {
 
 /// Returns the view, unless it is older than the primary that this node knows.
 pub(super) fn current(server: &DataNode) -> Option<View> {
-    let view = server.products.group.view;
+    let view = server.product.get::<Member>()?.view;
     (view.id.0 >= server.voter.in_sync.epoch).then_some(view)
 }
 
 /// Returns this node and those that it hears.
 pub(super) fn heard(server: &DataNode, now: LocalTime) -> u8 {
     let limit_us = SUSPICION_US.min(server.silence_limit_us());
-    let peers = (0..).zip(&server.products.group.peers);
+    let peers = (0..).zip(&super::own(server).peers);
     bits(peers.filter(|(_, peer)| peer.heard_at.is_some_and(|at| now.since(at) < limit_us)).map(|(node, _)| node))
         | 1 << server.index
 }
@@ -72,7 +73,7 @@ fn hears_majority(server: &DataNode, now: LocalTime) -> bool {
 /// Returns the members whose suspicion has timed out.
 pub(super) fn expelled(server: &DataNode, now: LocalTime) -> u8 {
     let has_timed_out = |at: LocalTime| now.since(at) >= expel_us(server);
-    let peers = (0..).zip(&server.products.group.peers);
+    let peers = (0..).zip(&super::own(server).peers);
     bits(peers.filter(|(_, peer)| peer.suspected_at.is_some_and(has_timed_out)).map(|(node, _)| node))
 }
 
@@ -88,7 +89,7 @@ pub(super) fn tick(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) 
     if server.election.hold != Some(Hold::OutsideGroup) {
         publish(server, now, out);
         announce(server, now, out);
-    } else if server.products.group.is_quick_restart {
+    } else if super::own(server).is_quick_restart {
         for node in server.other_holders() {
             send(node, Message::Join, out);
         }
@@ -97,10 +98,10 @@ pub(super) fn tick(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) 
 
 fn announce(server: &DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     let alive = Alive {
-        view: server.products.group.view,
+        view: super::own(server).view,
         hears: heard(server, now),
         may_lead: super::election::may_lead(server),
-        is_quick_restart: server.products.group.is_quick_restart,
+        is_quick_restart: super::own(server).is_quick_restart,
     };
     for node in server.other_holders() {
         send(node, Message::Alive(alive), out);
@@ -109,8 +110,7 @@ fn announce(server: &DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
 
 /// Replaces the view if this node is the leader, and sees something else.
 fn publish(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
-    let (old, members, heard, me) =
-        (server.products.group.view, members(server), heard(server, now), server.index as u8);
+    let (old, members, heard, me) = (super::own(server).view, members(server), heard(server, now), server.index as u8);
     let number = old.id.1 + 1;
     let joined = std::array::from_fn(|node| if old.has(node) { old.joined[node] } else { number });
     let leader = indexes(members & heard).min_by_key(|node| (old.suspects() >> node & 1, joined[usize::from(*node)]));
@@ -132,22 +132,23 @@ fn publish(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
 
 /// Handles another node's sign of life. A node outside the group only notes it.
 pub(super) fn on_alive(server: &mut DataNode, now: LocalTime, from: usize, alive: Alive, out: &mut Outbox<Ha>) {
-    let peer = server.products.group.peer(from);
+    let peer = super::own_mut(server).peer(from);
     (peer.heard_at, peer.said) = (Some(now), alive);
-    server.products.group.left &= !(1 << from);
+    super::own_mut(server).left &= !(1 << from);
     if server.election.hold == Some(Hold::OutsideGroup) {
-        let group = &mut server.products.group;
-        group.is_quick_restart |= group.has_restarted && alive.view.has(server.index);
-    } else if alive.view.id > server.products.group.view.id {
+        let was_member = alive.view.has(server.index);
+        let own = super::own_mut(server);
+        own.is_quick_restart |= own.has_restarted && was_member;
+    } else if alive.view.id > super::own(server).view.id {
         adopt(server, now, alive.view, out);
         announce(server, now, out);
     }
 }
 
 fn adopt(server: &mut DataNode, now: LocalTime, view: View, out: &mut Outbox<Ha>) {
-    let old = std::mem::replace(&mut server.products.group.view, view);
+    let old = std::mem::replace(&mut super::own_mut(server).view, view);
     for node in indexes(view.suspects() | old.suspects()) {
-        let suspected_at = &mut server.products.group.peer(node.into()).suspected_at;
+        let suspected_at = &mut super::own_mut(server).peer(node.into()).suspected_at;
         *suspected_at = (view.suspects() >> node & 1 == 1).then(|| suspected_at.unwrap_or(now));
     }
     let new_suspects = view.suspects() & !old.suspects();
@@ -190,6 +191,7 @@ fn expel_self(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     for node in server.other_holders() {
         send(node, Message::Left, out);
     }
-    (server.products.group.has_restarted, server.products.group.is_quick_restart) = (false, false);
+    let own = super::own_mut(server);
+    (own.has_restarted, own.is_quick_restart) = (false, false);
     super::leave_group(server, out);
 }

@@ -1,7 +1,9 @@
 //! The hooks for a failover: suspicion, the election, and a change of master.
 
-use ha_lab_sim::{LocalTime, Micros, Outbox};
+use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
 
+use crate::ha::config::Config;
+use crate::ha::decision::Decision;
 use crate::ha::master_standby::{Candidate, DataNode, Master};
 pub(crate) use crate::ha::products::group_replication::election::{learned_end, wait_for_no_preferred_member};
 pub use crate::ha::products::group_replication::expel_detection;
@@ -9,9 +11,10 @@ pub use crate::ha::products::mysql::monitor::deferral;
 pub(crate) use crate::ha::products::mysql::monitor::defers;
 pub(crate) use crate::ha::products::pacemaker::{dies_with_requester, until_fencing_us};
 use crate::ha::products::patroni::postgresql;
-use crate::ha::products::{group_replication, kafka, mha, mysql, orchestrator};
+pub(crate) use crate::ha::products::patroni::postgresql::{has_kept_lock, is_demoted, replaces_itself};
+use crate::ha::products::{group_replication, kafka, mha, mysql, orchestrator, redis};
 use crate::ha::system::Ha;
-use crate::ha::wait::Wait;
+use crate::ha::wait::{Goal, Wait};
 
 /// Called on a standby whose failure detector has timed out.
 pub(crate) fn master_timed_out(node: &mut DataNode) {
@@ -30,12 +33,12 @@ pub(crate) fn election_delay_us(node: &DataNode) -> Micros {
 
 /// Called before each round of an election.
 pub(crate) fn round_begins(node: &mut DataNode, now: LocalTime) {
-    node.products.orchestrator.expire(now);
+    orchestrator::expire(node, now);
 }
 
 /// Returns the data nodes that vote, as a bit set, and how many votes an election needs.
 pub fn electorate(node: &DataNode) -> Option<(u8, usize)> {
-    let reachable = node.products.orchestrator.reachable();
+    let reachable = orchestrator::reachable(node);
     reachable.map(|nodes| (nodes, nodes.count_ones() as usize)).or_else(|| group_replication::electorate(node))
 }
 
@@ -79,7 +82,7 @@ pub fn became_master(node: &mut DataNode, out: &mut Outbox<Ha>) {
     group_replication::inherit_departure(node);
     kafka::isr::inherit_high_watermark(node);
     mysql::topology::set_may_follow(node, false);
-    node.products.orchestrator = orchestrator::Report::default();
+    orchestrator::set_report(node, orchestrator::Report::default());
     postgresql::note_standby_names(node, out);
 }
 
@@ -91,4 +94,28 @@ pub(crate) fn may_hand_over(node: &DataNode, master: &Master, to: usize) -> Opti
 /// Called on a master that has handed over.
 pub fn handed_over(node: &mut DataNode) {
     mysql::topology::set_may_follow(node, true);
+}
+
+/// Returns what a standby waits for, if other machines choose the master and tell it.
+pub(crate) fn wait_for_order(node: &DataNode) -> Option<Wait> {
+    let sentinels = node.config.layout.sentinels.iter().copied();
+    redis::has_sentinels(&node.config).then(|| Wait::answers(1, sentinels, Goal::Promote(node.me)))
+}
+
+/// Whether a standby answers the heartbeat of a master with an older epoch.
+pub(crate) fn answers_old_masters(node: &DataNode) -> bool {
+    redis::has_sentinels(&node.config)
+}
+
+/// Returns the real product's decision that a won vote stands in for. That product makes no attempt that fails.
+pub(crate) fn promotion_behind_vote(node: &DataNode) -> Option<Decision> {
+    node.config.has_external_monitor().then_some(Decision::MonitorPromotes { node: node.me })
+}
+
+/// Returns the decision that a master's silence leads to, if a product's rules have timed that silence.
+pub(crate) fn decision_on_silence(config: &Config, master: MachineId) -> Option<Decision> {
+    if config.has_external_monitor() {
+        return Some(Decision::MonitorMisses { master });
+    }
+    config.monitor().map(|_| Decision::MissesHeartbeat)
 }

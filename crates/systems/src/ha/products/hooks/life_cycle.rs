@@ -13,7 +13,7 @@ pub fn start(node: &mut DataNode, now: LocalTime, first: bool, out: &mut Outbox<
     if !first {
         redis::psync::forget_offset(node);
     }
-    if node.has_sentinels() && (!first || node.config.cold_start) {
+    if redis::has_sentinels(&node.config) && (!first || node.config.cold_start) {
         redis::role::start_under_sentinels(node, now, first, out);
         return true;
     }
@@ -33,7 +33,7 @@ pub(crate) fn takes_input(node: &mut DataNode, now: LocalTime, input: &Input<Ha>
         Input::Message { from, body, .. } => return takes_message(node, now, *from, body, out),
         Input::Opened { peer } => redis::shutdown::connection_opened(node, *peer),
         Input::Timer(Timer::Persist) => redis::persistence::persist_timer(node, now, out),
-        Input::Timer(Timer::Silence) if node.has_sentinels() => {
+        Input::Timer(Timer::Silence) if redis::has_sentinels(&node.config) => {
             node.abort_resync();
             redis::role::link_lost(node, now);
         }
@@ -114,5 +114,7 @@ pub(crate) fn delays_exit(node: &mut DataNode, is_timer: bool, out: &mut Outbox<
 
 /// Whether the others get no announcement of a stop. Sentinels and external monitors only see their checks fail.
 pub(crate) fn stops_unannounced(node: &DataNode, now: LocalTime) -> bool {
-    node.has_sentinels() || node.config.monitor().is_some() || group_replication::lacks_group_majority(node, now)
+    redis::has_sentinels(&node.config)
+        || node.config.monitor().is_some()
+        || group_replication::lacks_group_majority(node, now)
 }

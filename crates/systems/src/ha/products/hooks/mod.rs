@@ -3,6 +3,7 @@
 //! - `life_cycle`: a start, an input, and an orderly stop.
 //! - `replication`: connections, the log, and a write's acknowledgement.
 //! - `failover`: suspicion, the election, and a change of master.
+//! - `state`: what the node keeps for its product.
 //!
 //! A rule checks for itself whether it applies, because options can select it without its product: any data node can have
 //! Sentinels or a monitor. Where a hook returns `None` or `false`, the generic rule applies.
@@ -10,43 +11,19 @@
 mod failover;
 mod life_cycle;
 mod replication;
+mod state;
 
 pub use failover::*;
 use ha_lab_sim::MachineId;
 pub use life_cycle::*;
 pub use replication::*;
+pub(crate) use state::ProductState;
 
-use super::patroni::postgresql;
-use super::{group_replication, kafka, mysql, orchestrator, pacemaker, redis};
+use super::{group_replication, kafka, mysql, pacemaker, redis};
 use crate::ha::Part;
 use crate::ha::config::Config;
-use crate::ha::parts::durable::Durable;
 use crate::ha::product::ProductKind;
 use crate::ha::topic::Topic;
-
-/// The state that each product keeps in a data node.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct ProductStates {
-    pub(super) group: group_replication::Member,
-    pub(super) kafka: kafka::Replica,
-    pub(super) mysql: mysql::Server,
-    pub(super) orchestrator: orchestrator::Report,
-    pub(super) postgresql: postgresql::Server,
-    pub(super) redis: redis::Server,
-}
-
-impl ProductStates {
-    pub fn new(durable: &Durable) -> Self {
-        Self {
-            group: group_replication::Member::default(),
-            kafka: kafka::Replica::default(),
-            mysql: mysql::Server::new(durable),
-            orchestrator: orchestrator::Report::default(),
-            postgresql: postgresql::Server::default(),
-            redis: redis::Server::default(),
-        }
-    }
-}
 
 impl Config {
     /// Whether the real product has messages on this topic. If it doesn't, ours stand in for a step that it takes in another way.
@@ -76,6 +53,16 @@ impl Config {
     /// Whether a real standby opens the replication connection, and closes it when it stops following that master.
     pub(in crate::ha) fn standbys_disconnect(&self) -> bool {
         redis::runs(self) || self.has_external_monitor() || self.agent().is_some()
+    }
+
+    /// Whether a router's health check asks an agent beside the database, and not the database itself.
+    pub(in crate::ha) fn checks_ask_agent(&self) -> bool {
+        self.agent().is_some()
+    }
+
+    /// Whether an added standby is told whom to follow, as with Redis's `replicaof`.
+    pub(in crate::ha) fn names_first_master(&self) -> bool {
+        redis::has_sentinels(self)
     }
 
     /// Whether a machine is a real load balancer, which sends a request only once it has opened a connection for it.

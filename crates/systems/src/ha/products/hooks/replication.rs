@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{CloseReason, LocalTime, Micros, Outbox};
 
-use crate::ha::config::Config;
+use crate::ha::config::{Config, NodeConfig};
 use crate::ha::master_standby::{DataNode, Master};
 use crate::ha::message::{Entry, Pos, RequestId};
 use crate::ha::parts::voter::AfterSync;
@@ -31,7 +31,7 @@ pub(crate) fn standby_connected(node: &DataNode, now: LocalTime, standby: usize,
 
 /// Called on a standby whose connection to the master has closed.
 pub(crate) fn disconnected(node: &mut DataNode, now: LocalTime, reason: CloseReason, out: &mut Outbox<Ha>) {
-    if node.has_sentinels() {
+    if redis::has_sentinels(&node.config) {
         redis::role::link_lost(node, now);
     } else if reason != CloseReason::TimedOut {
         mysql::monitor::confirm_failure(node, now, out);
@@ -132,4 +132,9 @@ pub(crate) fn updates_in_sync_set(node: &mut DataNode, now: LocalTime, out: &mut
 /// Whether enough machines (a bit set) have recorded a proposed in-sync set.
 pub fn is_recorded(config: &Config, master: &Master, recorded_by: u32) -> Option<bool> {
     group_replication::is_agreed(config, master, recorded_by)
+}
+
+/// Whether the number of synchronous standbys is lowered when there are too few.
+pub(crate) fn lowers_sync_count(nodes: &NodeConfig) -> bool {
+    nodes.agent().is_some()
 }

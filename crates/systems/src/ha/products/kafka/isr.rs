@@ -5,6 +5,7 @@
 
 use ha_lab_sim::{LocalTime, Micros, Outbox};
 
+use super::Replica;
 use super::runs;
 use crate::ha::config::{Config, Fallback, ReplicationMode};
 use crate::ha::limits::{ABOVE_HIGH_WATERMARK, Limit};
@@ -46,24 +47,28 @@ pub(crate) fn may_hand_over(replica: &DataNode, leader: &Master, to: usize) -> O
 
 /// Notes which brokers have no session in the controller's metadata.
 pub(crate) fn update_fenced(replica: &mut DataNode, metadata: &Registry) {
-    let brokers = indexes(replica.holders).filter(|_| runs(&replica.config));
-    replica.products.kafka.fenced = bits(brokers.filter(|broker| !metadata.is_registered(*broker)));
+    if runs(&replica.config) {
+        super::own_mut(replica).fenced =
+            bits(indexes(replica.holders).filter(|broker| !metadata.is_registered(*broker)));
+    }
 }
 
 /// Whether a follower may join the ISR. One that is fenced or is shutting down may not (`Partition.isReplicaIsrEligible`).
 pub(crate) fn may_join_in_sync(replica: &DataNode, follower: usize) -> bool {
-    replica.products.kafka.fenced >> follower & 1 == 0
+    replica.product.get::<Replica>().is_none_or(|own| own.fenced >> follower & 1 == 0)
 }
 
 /// Starts a new leader's high watermark at what it was told as a follower.
 pub(crate) fn inherit_high_watermark(replica: &mut DataNode) {
-    replica.products.kafka.high_watermark = replica.committed;
+    if let Some(own) = replica.product.get_mut::<Replica>() {
+        own.high_watermark = replica.committed;
+    }
 }
 
 /// Returns the last index that reads from this node see.
 fn readable_index(replica: &DataNode) -> u32 {
     match replica.as_master() {
-        Some(_) if replica.config.has_unawaited_isr() => replica.products.kafka.high_watermark,
+        Some(_) if replica.config.has_unawaited_isr() => super::own(replica).high_watermark,
         Some(_) => replica.acknowledged(),
         None if runs(&replica.config) => replica.committed,
         None => replica.log.last_index(),
@@ -72,7 +77,7 @@ fn readable_index(replica: &DataNode) -> u32 {
 
 /// Returns the commit index that the standbys are told. Kafka's followers get the high watermark.
 pub(crate) fn announced_commit(replica: &DataNode) -> u32 {
-    if replica.config.has_unawaited_isr() { replica.products.kafka.high_watermark } else { replica.committed }
+    if replica.config.has_unawaited_isr() { super::own(replica).high_watermark } else { replica.committed }
 }
 
 /// Raises the high watermark to what the whole ISR has, unless the ISR is smaller than `min.insync.replicas`.
@@ -84,7 +89,7 @@ pub(crate) fn advance_high_watermark(replica: &mut DataNode) {
     }
     let followers = indexes(master.in_sync.members & !(1 << replica.index));
     let replicated = followers.map(|node| master.peers[usize::from(node)].has).fold(replica.acknowledged(), u32::min);
-    replica.products.kafka.high_watermark = replica.products.kafka.high_watermark.max(replicated);
+    super::own_mut(replica).high_watermark = super::own(replica).high_watermark.max(replicated);
 }
 
 /// Returns the last index that may be compacted, as far as commits go. Reads need the data as of the high watermark, so a broker

@@ -11,6 +11,8 @@ pub(crate) mod isr;
 pub(crate) mod page_cache;
 
 use crate::ha::config::Config;
+use crate::ha::master_standby::DataNode;
+use crate::ha::parts::durable::Durable;
 use crate::ha::product::ProductKind;
 use crate::ha::topic::Topic;
 
@@ -39,4 +41,19 @@ impl Config {
     pub fn has_stand_in_routers(&self) -> bool {
         runs(self)
     }
+}
+
+impl Replica {
+    /// Returns the state of a node that has just started, if it is a broker, or syncs like one.
+    pub(in crate::ha::products) fn start(config: &Config, _: &Durable) -> Option<Self> {
+        (runs(config) || config.sync_interval_writes().is_some()).then(Self::default)
+    }
+}
+
+fn own(node: &DataNode) -> &Replica {
+    node.product.get().expect("the node is a broker")
+}
+
+fn own_mut(node: &mut DataNode) -> &mut Replica {
+    node.product.get_mut().expect("the node is a broker")
 }

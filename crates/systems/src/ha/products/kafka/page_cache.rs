@@ -34,8 +34,8 @@ pub(crate) fn sync_log_if_due(replica: &mut DataNode, now: LocalTime, is_stoppin
         let writes = end.index.saturating_sub(last.end.index);
         last.end != end && (is_stopping || writes >= interval || now.since(last.at) >= WRITEBACK_US)
     };
-    if replica.products.kafka.last_sync.is_none_or(is_due) {
-        replica.products.kafka.last_sync = Some(LastSync { at: now, end });
+    if super::own(replica).last_sync.is_none_or(is_due) {
+        super::own_mut(replica).last_sync = Some(LastSync { at: now, end });
         replica.disk.pending.persist(Write::Flush, AfterSync::Log(0), out);
     }
 }

@@ -12,6 +12,7 @@ pub mod topology;
 use ha_lab_sim::LocalTime;
 
 use crate::ha::config::Config;
+use crate::ha::master_standby::DataNode;
 use crate::ha::parts::durable::Durable;
 use crate::ha::product::ProductKind;
 use crate::ha::topic::Topic;
@@ -27,12 +28,6 @@ pub struct Server {
     may_follow: bool,
 }
 
-impl Server {
-    pub fn new(durable: &Durable) -> Self {
-        Self { link_reset: false, cooldown_until: durable.cooldown_until, may_follow: false }
-    }
-}
-
 impl Config {
     /// Whether the standbys' votes stand in for MHA's manager or for orchestrator.
     pub fn has_external_monitor(&self) -> bool {
@@ -45,4 +40,20 @@ impl Config {
 pub(crate) fn lacks_messages_on(config: &Config, topic: Topic) -> bool {
     config.has_external_monitor()
         && matches!(topic, Topic::PreVote | Topic::Vote | Topic::Handover | Topic::Heartbeat | Topic::Rejection)
+}
+
+impl Server {
+    /// Returns the state of a node that has just started, if it has a monitor.
+    pub(in crate::ha::products) fn start(config: &Config, durable: &Durable) -> Option<Self> {
+        let is_monitored = config.monitor().is_some() || config.has_external_monitor();
+        is_monitored.then_some(Self { link_reset: false, cooldown_until: durable.cooldown_until, may_follow: false })
+    }
+}
+
+fn own(node: &DataNode) -> &Server {
+    node.product.get().expect("the node has a monitor")
+}
+
+fn own_mut(node: &mut DataNode) -> &mut Server {
+    node.product.get_mut().expect("the node has a monitor")
 }

@@ -5,6 +5,7 @@
 
 use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
 
+use super::Server;
 use crate::ha::decision::{Decision, Explain as _, Reason, Role};
 use crate::ha::master_standby::{DataNode, State};
 use crate::ha::message::{Message, Timer};
@@ -17,10 +18,10 @@ use crate::ha::system::Ha;
 pub fn deferral(server: &DataNode, now: LocalTime) -> Option<(Deferral, Micros)> {
     let monitor = server.config.monitor().filter(|_| server.state == State::Standby)?;
     let (why, left_us) = if server.voter.suspects {
-        (Deferral::Cooldown, if was_last_master(server) { 0 } else { server.products.mysql.cooldown_until.since(now) })
+        (Deferral::Cooldown, if was_last_master(server) { 0 } else { super::own(server).cooldown_until.since(now) })
     } else {
         let silent_us = now.since(server.voter.detector.heard_at());
-        let is_due = silent_us >= server.silence_limit_us() && !server.products.mysql.link_reset;
+        let is_due = silent_us >= server.silence_limit_us() && !super::own(server).link_reset;
         (Deferral::StillConnected, if is_due { monitor.replica_timeout_us.saturating_sub(silent_us) } else { 0 })
     };
     (left_us > 0).then_some((why, left_us))
@@ -41,12 +42,16 @@ pub(crate) fn confirm_failure(server: &mut DataNode, now: LocalTime, out: &mut O
     if matches!(deferral(server, now), Some((Deferral::StillConnected, _))) {
         out.set_timer(Timer::Silence, 0, 0);
     }
-    server.products.mysql.link_reset = true;
+    if let Some(own) = server.product.get_mut::<Server>() {
+        own.link_reset = true;
+    }
 }
 
 /// Records that the standby opens a new replication connection.
 pub fn reconnect(server: &mut DataNode) {
-    server.products.mysql.link_reset = false;
+    if let Some(own) = server.product.get_mut::<Server>() {
+        own.link_reset = false;
+    }
 }
 
 /// Starts the cooldown after this node wins an automatic failover.
@@ -59,13 +64,13 @@ pub(crate) fn start_cooldown(server: &mut DataNode, now: LocalTime, out: &mut Ou
 
 /// Blocks automatic failovers until this time, also across restarts.
 pub(crate) fn block_failover(server: &mut DataNode, until: LocalTime, out: &mut Outbox<Ha>) {
-    server.products.mysql.cooldown_until = until;
+    super::own_mut(server).cooldown_until = until;
     server.disk.pending.persist(Write::Cooldown(until), AfterSync::Log(0), out);
 }
 
 /// Tells a standby that has just connected about the cooldown.
 pub(crate) fn share_cooldown(server: &DataNode, now: LocalTime, standby: MachineId, out: &mut Outbox<Ha>) {
-    let left_us = server.products.mysql.cooldown_until.since(now);
+    let left_us = server.product.get::<Server>().map_or(0, |own| own.cooldown_until.since(now));
     if left_us > 0 {
         out.stream(standby, Message::Cooldown { left_us });
     }

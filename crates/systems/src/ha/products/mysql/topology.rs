@@ -3,6 +3,7 @@
 
 use ha_lab_sim::{LocalTime, Outbox};
 
+use super::Server;
 use crate::ha::config::Config;
 use crate::ha::master_standby::{DataNode, State};
 use crate::ha::message::{Message, Timer};
@@ -42,7 +43,7 @@ fn is_replaced_by(server: &DataNode, epoch: u32) -> bool {
     let last = server.log.last();
     let was_master = last.index > 0 && server.config.layout.owner_of(last.epoch) == server.index && epoch > last.epoch;
     let is_idle = matches!(server.state, State::Standby | State::Candidate(_) | State::Master(_));
-    was_master && is_idle && !server.products.mysql.may_follow && !server.is_outdated()
+    was_master && is_idle && !super::own(server).may_follow && !server.is_outdated()
 }
 
 fn leave_topology(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
@@ -56,7 +57,7 @@ fn leave_topology(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
 
 /// Lets this node follow the master, on the operator's command.
 pub fn rejoin(server: &mut DataNode, out: &mut Outbox<Ha>) {
-    server.products.mysql.may_follow = server.as_master().is_none();
+    set_may_follow(server, server.as_master().is_none());
     if server.election.hold.take_if(|hold| *hold == Hold::Replaced).is_some() {
         server.disk.pending.persist(Write::Replaced(false), AfterSync::Log(0), out);
     }
@@ -64,5 +65,7 @@ pub fn rejoin(server: &mut DataNode, out: &mut Outbox<Ha>) {
 
 /// Sets whether this node follows the next master by itself, as it does after a switchover.
 pub(crate) fn set_may_follow(server: &mut DataNode, may_follow: bool) {
-    server.products.mysql.may_follow = may_follow;
+    if let Some(own) = server.product.get_mut::<Server>() {
+        own.may_follow = may_follow;
+    }
 }

@@ -2,10 +2,12 @@
 
 use ha_lab_sim::{LocalTime, MachineId, Outbox};
 
+use crate::ha::config::Config;
 use crate::ha::config::ReplicationMode;
 use crate::ha::master_standby::{DataNode, State};
 use crate::ha::message::{InSync, Pos, RequestId, Timer};
 use crate::ha::note::{Note, StepDown};
+use crate::ha::parts::durable::Durable;
 use crate::ha::parts::write_quorum::Confirmations;
 use crate::ha::system::Ha;
 use crate::ha::vocabulary::node_set::{bits, indexes};
@@ -21,33 +23,30 @@ pub struct Server {
 
 /// Returns the confirmations that a write needs, if an agent sets them. The node then changes no in-sync set itself.
 pub fn confirmations(database: &DataNode) -> Option<Confirmations> {
-    database.products.postgresql.standby_names
+    database.product.get::<Server>()?.standby_names
 }
 
 /// Returns whether PostgreSQL starts as the primary, and forgets the restart.
 pub(crate) fn resumes_as_primary(database: &mut DataNode) -> bool {
-    std::mem::take(&mut database.products.postgresql.restarted_as_primary) && database.ownership.was_last_owner
+    database.product.get_mut::<Server>().is_some_and(|own| std::mem::take(&mut own.restarted_as_primary))
+        && database.ownership.was_last_owner
 }
 
 /// Returns `synchronous_standby_names`.
 pub(crate) fn standby_names(database: &DataNode) -> Confirmations {
-    database.products.postgresql.standby_names.unwrap_or_default()
+    own(database).standby_names.unwrap_or_default()
 }
 
 /// Sets `synchronous_standby_names`, which releases the writes that no longer have to wait.
 pub(crate) fn set_standby_names(database: &mut DataNode, now: LocalTime, names: Confirmations, out: &mut Outbox<Ha>) {
-    database.products.postgresql.standby_names = Some(names);
+    own_mut(database).standby_names = Some(names);
     note_standby_names(database, out);
     database.commit(now, out);
 }
 
 /// Shows `synchronous_standby_names` as the master's in-sync set.
 pub(crate) fn note_standby_names(database: &mut DataNode, out: &mut Outbox<Ha>) {
-    let names = database
-        .products
-        .postgresql
-        .standby_names
-        .filter(|_| database.config.nodes.replication.mode != ReplicationMode::Async);
+    let names = confirmations(database).filter(|_| database.config.nodes.replication.mode != ReplicationMode::Async);
     let (State::Master(master), Some(names)) = (&mut database.state, names) else { return };
     // With `*`, any standby may confirm a write, but none is known to have them all.
     let members = if names.from == !(1 << database.index) { 0 } else { names.from } | 1 << database.index;
@@ -95,14 +94,14 @@ pub(crate) fn was_last_primary(database: &DataNode) -> bool {
 
 /// Whether PostgreSQL was started without `standby.signal`, and is about to be the primary again.
 pub(crate) fn starts_as_primary(database: &DataNode) -> bool {
-    database.products.postgresql.restarted_as_primary && database.ownership.was_last_owner
+    own(database).restarted_as_primary && database.ownership.was_last_owner
 }
 
 /// Ends the database process for a restart that doesn't change its role. One that `has_crashed` has the role of before.
 pub(crate) fn restart_in_same_role(database: &mut DataNode, now: LocalTime, has_crashed: bool, out: &mut Outbox<Ha>) {
     let is_primary = database.as_master().is_some() || has_crashed && database.ownership.was_last_owner;
     halt(database, now, StepDown::Stopped, out);
-    database.products.postgresql.restarted_as_primary = is_primary;
+    own_mut(database).restarted_as_primary = is_primary;
 }
 
 /// Returns the version and the epoch with which a restarted primary answers a read while it is being promoted again.
@@ -129,7 +128,8 @@ pub fn reconnect(database: &mut DataNode, now: LocalTime, primary: MachineId, ep
 /// Ends the database process while its agent keeps running. The operating system finishes its disk writes.
 pub fn halt(database: &mut DataNode, now: LocalTime, why: StepDown, out: &mut Outbox<Ha>) {
     database.step_down(now, why, out);
-    (database.state, database.products.postgresql.restarted_as_primary) = (State::Standby, false);
+    database.state = State::Standby;
+    own_mut(database).restarted_as_primary = false;
     database.abort_resync();
     (database.voter.master, database.voter.suspects, database.standby.linked) = (None, true, false);
     for timer in [Timer::Silence, Timer::Fence, Timer::LeaseWait, Timer::Recovery, Timer::Heartbeat, Timer::Restore] {
@@ -138,4 +138,34 @@ pub fn halt(database: &mut DataNode, now: LocalTime, why: StepDown, out: &mut Ou
     for holder in database.other_holders() {
         out.close(holder);
     }
+}
+
+impl Server {
+    /// Returns the state of a node that has just started, if it has an agent.
+    pub(in crate::ha::products) fn start(config: &Config, _: &Durable) -> Option<Self> {
+        config.agent().map(|_| Self::default())
+    }
+}
+
+fn own(node: &DataNode) -> &Server {
+    node.product.get().expect("the node has an agent")
+}
+
+fn own_mut(node: &mut DataNode) -> &mut Server {
+    node.product.get_mut().expect("the node has an agent")
+}
+
+/// Whether an agent has demoted this primary to a read-only standby, from which clients that are still connected can read.
+pub(crate) fn is_demoted(database: &DataNode) -> bool {
+    database.config.agent().is_some() && database.voter.master.is_none() && database.voter.master_epoch > 0
+}
+
+/// Whether this is a primary whose database has stopped, while its agent has kept the lock with this token.
+pub(crate) fn has_kept_lock(database: &DataNode, token: u32) -> bool {
+    database.config.agent().is_some() && (database.voter.master_epoch == token || database.voter.epoch == token)
+}
+
+/// Whether the agent takes the lock for the node that was the last primary, so that there is nobody to fence.
+pub(crate) fn replaces_itself(database: &DataNode) -> bool {
+    database.config.agent().is_some() && was_last_primary(database)
 }

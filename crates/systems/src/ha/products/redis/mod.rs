@@ -12,7 +12,10 @@ pub mod shutdown;
 
 use ha_lab_sim::{LocalTime, MachineId, Micros};
 
+use crate::ha::config::Decision;
 use crate::ha::config::{Config, SilenceLimit};
+use crate::ha::master_standby::DataNode;
+use crate::ha::parts::durable::Durable;
 use crate::ha::product::ProductKind;
 
 /// The state of a Redis server.
@@ -32,9 +35,29 @@ pub fn runs(config: &Config) -> bool {
     config.runs(ProductKind::Redis)
 }
 
+/// Whether Sentinels choose the master. They can do that for generic nodes too, which then follow some of these rules.
+pub(crate) fn has_sentinels(config: &Config) -> bool {
+    matches!(config.nodes.decision, Decision::Sentinels(_))
+}
+
 /// Returns `repl-timeout`, after which a Redis master disconnects a replica and no longer counts it (`replicationCron`).
 pub(crate) fn repl_timeout_us(config: &Config) -> Option<Micros> {
     let detection = config.nodes.detection;
     let SilenceLimit::Missed { heartbeats } = detection.limit else { return None };
     runs(config).then(|| u64::from(heartbeats) * detection.heartbeat_us)
+}
+
+impl Server {
+    /// Returns the state of a node that has just started, if it is under Sentinels.
+    pub(in crate::ha::products) fn start(config: &Config, _: &Durable) -> Option<Self> {
+        has_sentinels(config).then(Self::default)
+    }
+}
+
+fn own(node: &DataNode) -> &Server {
+    node.product.get().expect("the node is under Sentinels")
+}
+
+fn own_mut(node: &mut DataNode) -> &mut Server {
+    node.product.get_mut().expect("the node is under Sentinels")
 }

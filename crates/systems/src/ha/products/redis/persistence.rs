@@ -13,6 +13,7 @@ use std::rc::Rc;
 
 use ha_lab_sim::{LocalTime, Micros, Outbox, Ticket};
 
+use super::Server;
 use crate::ha::config::{Config, Decision};
 use crate::ha::master_standby::{DataNode, Rebuild};
 use crate::ha::message::{Entry, Timer};
@@ -53,13 +54,13 @@ pub(crate) fn has_only_snapshots(server: &DataNode) -> bool {
 
 /// Returns the number of the users' writes that are in no snapshot yet.
 pub fn unsaved_writes(server: &DataNode) -> u32 {
-    server.products.redis.last_save.changes
+    server.product.get::<Server>().map_or(0, |own| own.last_save.changes)
 }
 
 /// Loads the data, and starts the timer of the syncs and snapshots.
 pub(crate) fn start_persistence(server: &mut DataNode, now: LocalTime, first: bool, out: &mut Outbox<Ha>) {
     let Some(options) = server.config.persistence() else { return };
-    server.products.redis.last_save.at = now;
+    super::own_mut(server).last_save.at = now;
     if options.appendonly {
         server.disk.pending.persist(Write::Flush, AfterSync::Log(0), out);
     }
@@ -77,11 +78,11 @@ pub(crate) fn start_persistence(server: &mut DataNode, now: LocalTime, first: bo
 pub(crate) fn persist_timer(server: &mut DataNode, now: LocalTime, out: &mut Outbox<Ha>) {
     let Some(options) = server.config.persistence() else { return };
     out.set_timer(Timer::Persist, period_us(options), period_us(options));
-    let LastSave { at, changes, .. } = server.products.redis.last_save;
+    let LastSave { at, changes, .. } = super::own(server).last_save;
     if options.appendonly {
         server.disk.pending.persist(Write::Flush, AfterSync::Log(0), out);
     } else if options.save.points().any(|point| changes >= point.changes && now.since(at) > point.after_us) {
-        server.products.redis.last_save.at = now;
+        super::own_mut(server).last_save.at = now;
         save_snapshot(server, out);
     }
 }
@@ -93,14 +94,14 @@ pub(crate) fn persist_at_exit(server: &mut DataNode, is_timer: bool, out: &mut O
     if is_saving_for_exit(server) {
         return is_timer;
     }
-    let (changes, saves) = (server.products.redis.last_save.changes, options.save.points().next().is_some());
+    let (changes, saves) = (super::own(server).last_save.changes, options.save.points().next().is_some());
     if options.appendonly {
         server.disk.pending.persist(Write::Flush, AfterSync::Log(0), out);
     } else if saves {
         save_snapshot(server, out);
     }
     if saves {
-        server.products.redis.last_save.changes_at_exit = Some(changes);
+        super::own_mut(server).last_save.changes_at_exit = Some(changes);
         out.set_timer(Timer::Shutdown, 0, 0);
     }
     !saves
@@ -108,13 +109,13 @@ pub(crate) fn persist_at_exit(server: &mut DataNode, is_timer: bool, out: &mut O
 
 /// Whether a stop waits for its last snapshot.
 pub(crate) fn is_saving_for_exit(server: &DataNode) -> bool {
-    server.products.redis.last_save.changes_at_exit.is_some()
+    server.product.get::<Server>().is_some_and(|own| own.last_save.changes_at_exit.is_some())
 }
 
 /// Goes on serving, because the last snapshot couldn't be written.
 pub(crate) fn cancel_stop(server: &mut DataNode, ticket: Ticket, out: &mut Outbox<Ha>) {
     server.disk.pending.failed(ticket);
-    server.products.redis.last_save.changes = server.products.redis.last_save.changes_at_exit.take().unwrap_or(0);
+    super::own_mut(server).last_save.changes = super::own_mut(server).last_save.changes_at_exit.take().unwrap_or(0);
     server.shutdown.stopping = false;
     out.cancel_timer(Timer::Shutdown);
     out.note(Note::Sentinel(sentinel::Note::StopCancelled));
@@ -124,7 +125,7 @@ pub(crate) fn cancel_stop(server: &mut DataNode, ticket: Ticket, out: &mut Outbo
 /// overwrites its own.
 pub(crate) fn keep_in_memory(server: &mut DataNode, entries: &[Entry], replaced: bool, out: &mut Outbox<Ha>) {
     let writes = entries.iter().filter(|entry| entry.request.is_some() && !entry.is_probe()).count();
-    server.products.redis.last_save.changes = server.products.redis.last_save.changes.saturating_add(writes as u32);
+    super::own_mut(server).last_save.changes = super::own(server).last_save.changes.saturating_add(writes as u32);
     server.disk.synced = server.log.last_index();
     server.log.compact(server.compactable());
     if replaced {
@@ -139,11 +140,13 @@ fn save_snapshot(server: &mut DataNode, out: &mut Outbox<Ha>) {
 
 /// Replaces the data on disk with a snapshot of the whole log.
 pub fn write_snapshot(server: &mut DataNode, then: AfterSync, out: &mut Outbox<Ha>) {
-    server.products.redis.last_save.changes = 0;
+    super::own_mut(server).last_save.changes = 0;
     server.disk.pending.persist(Write::Replace(Rc::new(server.log.snapshot(server.log.last_index()))), then, out);
 }
 
 /// Records that a full copy from the master has replaced the data on disk too.
 pub(crate) fn snapshot_received(server: &mut DataNode) {
-    server.products.redis.last_save.changes = 0;
+    if let Some(own) = server.product.get_mut::<Server>() {
+        own.last_save.changes = 0;
+    }
 }

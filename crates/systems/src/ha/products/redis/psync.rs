@@ -5,6 +5,7 @@
 
 use ha_lab_sim::Outbox;
 
+use super::Server;
 use crate::ha::config::Decision;
 use crate::ha::master_standby::{DataNode, Rebuild};
 use crate::ha::message::Message;
@@ -18,13 +19,13 @@ pub(crate) fn forget_offset(server: &mut DataNode) {
     let Decision::Sentinels(sentinels) = &server.config.nodes.decision else { return };
     // Without the option, Redis has `appendfsync always`.
     if sentinels.persistence.map_or(super::runs(&server.config), |options| options.appendonly) {
-        server.products.redis.strangers = ALL;
+        super::own_mut(server).strangers = ALL;
     }
 }
 
 /// Whether no other node has this one's replication ID.
 pub(crate) fn lacks_offset(server: &DataNode) -> bool {
-    server.products.redis.strangers == ALL
+    strangers(server) == ALL
 }
 
 /// Returns `slave_repl_offset`, by which the Sentinels rank the replicas. Without an offset, Redis reports 1.
@@ -34,7 +35,7 @@ pub(crate) fn replication_offset(server: &DataNode) -> u32 {
 
 /// Tells a replica that asks to continue that it can't, if it doesn't know this master's ID.
 pub(crate) fn refuse_partial_resync(server: &DataNode, index: usize, out: &mut Outbox<Ha>) {
-    if server.products.redis.strangers >> index & 1 == 1 && server.config.nodes.copy_us > 0 {
+    if strangers(server) >> index & 1 == 1 && server.config.nodes.copy_us > 0 {
         out.stream(server.config.layout.data[index], Message::Sentinel(sentinel::Message::FullResync));
     }
 }
@@ -48,10 +49,18 @@ pub(crate) fn need_full_resync(server: &mut DataNode) {
 
 /// Records that a replica has confirmed this master's entries, and so knows its ID.
 pub(crate) fn replica_synced(server: &mut DataNode, index: usize) {
-    server.products.redis.strangers &= !(1 << index);
+    if let Some(own) = server.product.get_mut::<Server>() {
+        own.strangers &= !(1 << index);
+    }
 }
 
 /// Takes over the master's replication ID, with its entries or its snapshot.
 pub(crate) fn adopt_id(server: &mut DataNode) {
-    server.products.redis.strangers = 0;
+    if let Some(own) = server.product.get_mut::<Server>() {
+        own.strangers = 0;
+    }
+}
+
+fn strangers(server: &DataNode) -> u8 {
+    server.product.get::<Server>().map_or(0, |own| own.strangers)
 }

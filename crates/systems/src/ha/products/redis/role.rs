@@ -35,7 +35,7 @@ pub(crate) fn start_under_sentinels(server: &mut DataNode, now: LocalTime, first
 
 /// Whether to ignore a message because it comes from a master that this node doesn't follow.
 pub(crate) fn ignores_message(server: &DataNode, from: MachineId, body: &Message) -> bool {
-    server.has_sentinels()
+    super::has_sentinels(&server.config)
         && server.voter.master != Some(from)
         && matches!(body, Message::Heartbeat { .. } | Message::Append { .. } | Message::Copy { .. })
 }
@@ -79,7 +79,7 @@ pub(crate) fn on_sentinel_message(
 /// Returns the reply to `INFO`.
 fn report(server: &DataNode, now: LocalTime) -> Report {
     let master = server.as_master();
-    let down_s = match server.products.redis.link_lost_at {
+    let down_s = match super::own(server).link_lost_at {
         _ if master.is_some() || server.standby.linked => 0,
         // Redis counts whole seconds of its clock, which may have been set back.
         Some(at) => i32::try_from((now.us() / SECOND_US).saturating_sub(at.us() / SECOND_US)).unwrap_or(i32::MAX),
@@ -111,7 +111,7 @@ fn replicate(server: &mut DataNode, now: LocalTime, master: MachineId, epoch: u3
 /// Handles a replication link that closed or timed out (`repl-timeout`), or starts the first sync.
 pub(crate) fn link_lost(server: &mut DataNode, now: LocalTime) {
     if std::mem::take(&mut server.standby.linked) {
-        server.products.redis.link_lost_at = Some(now);
+        super::own_mut(server).link_lost_at = Some(now);
     } else if server.voter.master.is_none() && server.state == State::Standby {
         server.voter.master = server.config.layout.data.first().copied();
     }

@@ -24,13 +24,11 @@ pub(crate) fn awaits_offsets(server: &DataNode) -> bool {
 /// its pings wait behind that. The Sentinels can therefore fail over while the master is still waiting. A new
 /// connection starts with a ping, which is answered.
 pub(crate) fn blocks_sentinel(server: &mut DataNode, now: LocalTime, sentinel: MachineId) -> bool {
-    let is_new = server
-        .products
-        .redis
+    let is_new = super::own(server)
         .new_connections
         .iter()
         .position(|peer| *peer == sentinel)
-        .map(|at| server.products.redis.new_connections.remove(at))
+        .map(|at| super::own_mut(server).new_connections.remove(at))
         .is_some();
     if is_new || !server.shutdown.stopping || now >= server.shutdown.deadline {
         return false;
@@ -44,9 +42,9 @@ pub(crate) fn blocks_sentinel(server: &mut DataNode, now: LocalTime, sentinel: M
 pub(crate) fn connection_opened(server: &mut DataNode, peer: MachineId) {
     if server.shutdown.stopping
         && server.config.layout.sentinels.contains(&peer)
-        && !server.products.redis.new_connections.contains(&peer)
+        && !super::own(server).new_connections.contains(&peer)
     {
-        server.products.redis.new_connections.push(peer);
+        super::own_mut(server).new_connections.push(peer);
     }
 }
 

@@ -60,7 +60,7 @@ impl Tab {
     }
 
     fn paste(&mut self, title: &str) {
-        self.send(MenuMsg::Pasted(format!("title: {title}")));
+        self.apply(Effect::Publish(Event::TextPasted(format!("title: {title}").into())));
     }
 
     /// Opens the menu, and returns its systems.
