@@ -6,31 +6,36 @@ use crate::assert_none;
 use crate::source::{code, files, items_under, relative};
 
 const HA: &str = "crates/systems/src/ha/";
-const FOLDERS: [&str; 5] = ["vocabulary", "parts", "architectures", "tiers", "products"];
+const FOLDERS: [&str; 4] = ["vocabulary", "parts", "families", "products"];
+
+/// The modules that `ha` re-exports from inside a family, each with that family.
+const INNER: [(&str, &str); 4] =
+    [("manager", "cluster"), ("shards", "cluster"), ("pool", "service"), ("ingress", "service")];
 
 /// The modules that the files below a path may use, beyond those that `is_always_allowed` names.
 const ALLOWED: &[(&str, &[&str])] = &[
     // Its enums hold the messages, notes and options of these modules.
-    ("vocabulary/", &["log", "own_value", "protection", "script", "voter"]),
-    ("vocabulary/", &["manager", "paper_raft", "pool", "ingress", "kubernetes", "service", "patroni", "sentinel"]),
-    ("vocabulary/", &["group_replication"]),
+    ("vocabulary/", &["log", "own_value", "protection", "script", "voter", "patroni", "sentinel", "group_replication"]),
+    ("vocabulary/", &["cluster", "service", "kubernetes"]),
+    ("vocabulary/message", &["paper_raft"]),
     // A disk holds the durable state of any process.
-    ("parts/durable", &["manager", "paper_raft", "kubernetes", "sentinel"]),
-    ("parts/early_timer", &["manager"]),
+    ("parts/durable", &["cluster", "paper_raft", "kubernetes", "sentinel"]),
     ("parts/fencing", &["hooks"]),
-    ("parts/script", &["master_standby"]),
     ("parts/voter", &["hooks"]),
+    ("parts/write_quorum", &["hooks"]),
+    ("parts/script", &["master_standby"]),
     ("parts/caller", &["service"]),
-    ("parts/protection", &["pool", "service"]),
-    ("parts/route", &["pool", "ingress", "service", "mongodb", "zookeeper"]),
-    ("architectures/master_standby", &["hooks"]),
-    ("architectures/manager/member", &["mongodb", "zookeeper"]),
-    ("architectures/manager/registry", &["kafka", "patroni"]),
-    ("architectures/shards", &["kafka", "patroni"]),
-    // A pool's balancer and workers are also a service's load balancers and side servers.
-    ("architectures/pool", &["ingress", "kubernetes", "service", "haproxy"]),
-    ("tiers/", &["pool"]),
-    ("tiers/router", &["haproxy", "orchestrator"]),
+    ("parts/client", &["service"]),
+    ("parts/protection", &["service"]),
+    ("parts/route", &["service", "mongodb", "zookeeper"]),
+    ("parts/router", &["haproxy", "orchestrator"]),
+    // A cluster's workers hold data nodes, which get their roles from its manager.
+    ("families/master_standby", &["cluster", "hooks", "sentinel"]),
+    ("families/cluster", &["master_standby", "service", "kafka", "mongodb", "patroni", "zookeeper"]),
+    // The pods are a service's app servers.
+    ("families/service", &["kubernetes", "haproxy"]),
+    ("families/kubernetes", &["service"]),
+    ("families/paper_raft", &["cluster"]),
     (
         "products/hooks",
         &[
@@ -45,18 +50,17 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "redis",
         ],
     ),
-    ("products/product", &["patroni"]),
     ("products/group_replication", &["master_standby"]),
-    ("products/haproxy", &["pool", "service"]),
-    ("products/kafka", &["master_standby", "manager"]),
+    ("products/haproxy", &["service"]),
+    ("products/kafka", &["master_standby", "cluster"]),
     ("products/mha", &["master_standby"]),
-    ("products/mongodb", &["manager"]),
+    ("products/mongodb", &["cluster"]),
     ("products/mysql", &["master_standby"]),
     ("products/orchestrator", &["master_standby", "mysql"]),
     ("products/pacemaker", &["master_standby"]),
-    ("products/patroni", &["master_standby", "manager", "shards"]),
+    ("products/patroni", &["master_standby", "cluster"]),
     ("products/redis", &["master_standby", "sentinel"]),
-    ("products/zookeeper", &["manager"]),
+    ("products/zookeeper", &["cluster"]),
 ];
 
 /// Returns the folder and the module of a path below `ha`.
@@ -69,8 +73,7 @@ fn is_always_allowed((folder, module): (&str, &str), (used_folder, used): (&str,
     match used_folder {
         "vocabulary" => true,
         "parts" => folder != "vocabulary",
-        "products" => used == "product" || used == module,
-        _ => used_folder == folder,
+        _ => used == module,
     }
 }
 
@@ -91,6 +94,7 @@ fn restricted_uses(sources: &[(String, String)]) -> Vec<(&str, usize, &str)> {
             .into_iter()
             .filter(|(_, name)| user.0 == "products" && folders.get(name) == Some(&user.0));
         for (line, name) in FOLDERS.into_iter().chain(["ha"]).flat_map(|root| items_under(root, code)).chain(siblings) {
+            let name = INNER.iter().find(|(inner, _)| *inner == name).map_or(name, |(_, family)| family);
             if folders.get(name).is_some_and(|folder| !is_always_allowed(user, (folder, name))) {
                 uses.push((path.as_str(), line, name));
             }
@@ -135,15 +139,28 @@ fn only_the_products_ask_which_product_runs() {
 }
 
 #[test]
+fn generic_code_does_not_ask_for_sentinels_agents_or_monitors() {
+    let mut found = Vec::new();
+    let is_generic = |path: &str| path.starts_with("families/master_standby/") || path.starts_with("parts/");
+    for (path, code) in sources().iter().filter(|(path, _)| is_generic(path)) {
+        let asks =
+            |line: &str| ["has_sentinels", ".agent()", "monitor()"].iter().any(|question| line.contains(question));
+        let lines = (1..).zip(code.lines()).filter(|(_, line)| asks(line));
+        found.extend(lines.map(|(line, _)| format!("{HA}{path}:{line}: ask a hook in products/hooks for the rule")));
+    }
+    assert_none(&found);
+}
+
+#[test]
 fn a_product_that_uses_another_and_a_node_that_bypasses_the_hooks_are_found() {
     let sources = [
         ("products/redis/mod.rs", "use super::kafka::Replica;\nuse crate::ha::master_standby::DataNode;"),
         ("products/kafka/mod.rs", ""),
         ("products/hooks/mod.rs", "use super::{kafka, redis};"),
-        ("architectures/master_standby/master.rs", "\nuse crate::ha::products::{hooks, kafka};"),
+        ("families/master_standby/master.rs", "\nuse crate::ha::products::{hooks, kafka};"),
     ];
     let expected =
-        ["products/redis/mod.rs:1: must not use kafka", "architectures/master_standby/master.rs:2: must not use kafka"];
+        ["products/redis/mod.rs:1: must not use kafka", "families/master_standby/master.rs:2: must not use kafka"];
     let sources = sources.map(|(path, code)| (path.to_owned(), code.to_owned()));
     assert_eq!(violations(&sources), expected.map(|violation| format!("{HA}{violation}")));
 }

@@ -9,8 +9,13 @@ use crate::source::{code, files, items_under, relative};
 /// Each top-level module of a crate, and the modules that it may use. The permission is transitive.
 type Dependencies = &'static [(&'static str, &'static [&'static str])];
 
-const SYSTEMS: Dependencies =
-    &[("measure", &["event_loop"]), ("event_loop", &["ha"]), ("ha", &["sort"]), ("sort", &[])];
+const SYSTEMS: Dependencies = &[
+    ("measure", &["event_loop"]),
+    ("event_loop", &["ha"]),
+    ("ha", &["sort", "on_demand"]),
+    ("sort", &[]),
+    ("on_demand", &[]),
+];
 
 /// Includes the modules of `ha-lab-systems`, which the engine uses.
 const ENGINE: Dependencies = &[
@@ -34,7 +39,8 @@ fn modules_use_only_the_modules_below_them() {
     let mut violations = Vec::new();
     for (folder, dependencies) in [("crates/systems/src", SYSTEMS), ("crates/engine/src", ENGINE)] {
         for file in files(folder, &["rs"]) {
-            let Some(module) = top_level_module(&file) else { continue };
+            // A family has a part in each of the modules.
+            let Some(module) = top_level_module(&file).filter(|module| module != "families") else { continue };
             let name = relative(&file);
             let Some(allowed) = reachable(dependencies, &module) else {
                 violations.push(format!("{name}: add the module '{module}' to this test and to ARCHITECTURE.md"));

@@ -4,6 +4,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod determinism;
+mod families;
 mod ha_folders;
 mod hygiene;
 mod ignored;

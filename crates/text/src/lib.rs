@@ -73,6 +73,7 @@ pub mod calculator;
 pub mod data;
 pub mod edit;
 pub mod export;
+pub mod families;
 pub mod forms;
 pub mod guide;
 pub mod inspector;

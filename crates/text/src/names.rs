@@ -235,7 +235,7 @@ impl Names {
         };
         let shape = config.shape();
         let ensemble = config.ensemble().map(|ensemble| terminology(&ensemble.protocol));
-        let usual = if config.paper_raft().is_some() { Terminology::Raft } else { Terminology::Pair };
+        let usual = if shape.decider == Decider::Members { Terminology::Raft } else { Terminology::Pair };
         let terminology = ensemble.filter(|_| !shape.is_managed()).unwrap_or(usual);
         let manager =
             ensemble.filter(|_| shape.is_managed()).map(|terminology| (terminology, config.layout.members.len()));

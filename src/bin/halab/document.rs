@@ -377,7 +377,7 @@ pub fn load(location: &str, overrides: &Overrides) -> Result<Loaded, Error> {
 
 /// Refuses the paper's Raft, for a command that measures or draws a service.
 pub fn check_service(name: &str, scenario: &Scenario) -> Result<(), Error> {
-    if scenario.paper_raft().is_none() {
+    if scenario.shape().has_clients {
         return Ok(());
     }
     Err(Error::Usage(tr!(

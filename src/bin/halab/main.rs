@@ -15,6 +15,7 @@ mod document;
 mod embed_options;
 mod error;
 mod evidence;
+mod families;
 mod input;
 mod language;
 mod lesson_pictures;

@@ -3,9 +3,7 @@
 mod applied;
 pub mod ejections;
 mod incidents;
-pub mod kubernetes;
 mod operations;
-pub mod paper_raft;
 pub mod text;
 mod tiers;
 mod virtual_ip;
@@ -44,8 +42,8 @@ pub struct Report<'a> {
     pub ejections: &'a ejections::Ejections,
     /// `None` if no formula covers the scenario.
     pub prediction: Option<&'a PredictedVsObserved>,
-    pub cluster_events: &'a kubernetes::ClusterEvents,
-    pub raft_notes: &'a paper_raft::RaftNotes,
+    pub cluster_events: &'a crate::families::ClusterEvents,
+    pub raft_notes: &'a crate::families::RaftNotes,
     /// The notes about switchovers that were given up.
     pub failed_switchovers: &'a [(SimTime, Event<Ha>)],
     /// The notes with which an ensemble's leader refused an operator's command.
@@ -132,7 +130,7 @@ fn probes_json(probes: &ProbeMetrics) -> Value {
 }
 
 impl Report<'_> {
-    fn machine(&self, machine: MachineId) -> String {
+    pub fn machine(&self, machine: MachineId) -> String {
         self.names.identifier(machine)
     }
 

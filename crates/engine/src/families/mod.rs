@@ -1,11 +1,85 @@
-//! The list of the families of systems, and of their code that the page fetches on demand.
+//! The list of the families of systems: what each adds to runs and files, and their code that the page fetches on demand.
+//!
+//! A system's options and their rules are listed in `scenario/systems`.
 
-use ha_lab_sim::World;
-use ha_lab_systems::ha::Ha;
+pub mod paper_raft;
+
+use std::any::Any;
+use std::fmt::Debug;
+
+use ha_lab_sim::{Fault, MachineId, World};
+use ha_lab_systems::ha::{Config, Family, Ha};
 use ha_lab_systems::measure::TierRecorder;
+use ha_lab_typed::yaml::Entry;
 
+pub use self::later::is_installed;
+pub(crate) use self::later::{cluster_state, conditions};
+pub use self::paper_raft::{RaftRule, StepError};
 use crate::explain::{self, ClusterState, Condition};
-use crate::scenario::Scenario;
+use crate::lesson::Metric;
+use crate::scenario::yaml::compile::Compiler;
+use crate::scenario::yaml::write::Entries;
+use crate::scenario::{Action, ActionError, NameOf, Rule, Run, Scenario};
+
+/// The rules of a system that has no clients to measure. A run with a referee goes one event at a time.
+pub(crate) trait Referee: Any + Debug {
+    fn boxed_clone(&self) -> Box<dyn Referee>;
+
+    /// Looks at the world after an event, and returns whether that ends the run.
+    fn ends_run(&mut self, world: &World<Ha>) -> bool;
+
+    /// Returns the fault for an action, unless the action works as in any system.
+    fn fault(&self, run: &Run, action: &Action) -> Result<Option<Fault<Ha>>, ActionError>;
+
+    /// Returns the machine that `master` and `leader` mean.
+    fn master(&self, world: &World<Ha>) -> Option<MachineId>;
+
+    /// Returns a lesson's metric, if it is one of the system's own.
+    fn metric(&self, world: &World<Ha>, metric: Metric) -> Option<u64>;
+}
+
+impl Clone for Box<dyn Referee> {
+    fn clone(&self) -> Self {
+        self.boxed_clone()
+    }
+}
+
+/// Returns the referee of a run that starts, if its system has one.
+pub(crate) fn referee(config: &Config) -> Option<Box<dyn Referee>> {
+    config.families().find_map(later::referee)
+}
+
+/// Returns the rule of a family that a scenario's action breaks.
+pub(crate) fn broken_by(action: &Action, scenario: &Scenario) -> Option<Rule> {
+    paper_raft::broken_by(action, scenario.paper_raft()).map(Rule::Raft)
+}
+
+/// Like [`broken_by`], for an action during a run.
+pub(crate) fn check_step(action: &Action, config: &Config) -> Result<(), StepError> {
+    let rule = paper_raft::broken_by(action, config.paper_raft().map(|raft| &**raft));
+    rule.map_or(Ok(()), |rule| Err(StepError::Unsupported(rule)))
+}
+
+/// A function that compiles a key of the YAML form. It returns `None` if the key's whole value is invalid.
+type Compile = fn(&mut Compiler, &Entry) -> Option<()>;
+
+/// Returns how to compile the key `database`, if it names a system with a form of its own.
+pub(crate) fn database_compiler(compiler: &Compiler, database: &Entry) -> Option<Compile> {
+    compiler.means_paper_raft(&database.value).then_some(Compiler::paper_raft)
+}
+
+/// Returns the entries of `database` for such a system. It removes the `names` that it has written.
+pub(crate) fn database_entries(scenario: &Scenario, names: &mut &[NameOf]) -> Option<Entries> {
+    Some(paper_raft::yaml::entries(scenario, scenario.paper_raft()?, names))
+}
+
+impl Scenario {
+    /// Whether it is a master-standby system and nothing else, so that the page's main module can run it.
+    #[doc(hidden)]
+    pub fn is_master_standby(&self) -> bool {
+        self.config(0).families().next().is_none()
+    }
+}
 
 /// Lets a split page run and explain every system.
 pub fn install() {
@@ -14,20 +88,14 @@ pub fn install() {
     later::install();
 }
 
-pub use self::later::is_installed;
-pub(crate) use self::later::{cluster_state, conditions};
-
-impl Scenario {
-    /// Whether it is a master-standby system and nothing else, so that the page's main module can run it.
-    pub fn is_master_standby(&self) -> bool {
-        self.config(0).families().next().is_none()
-    }
-}
-
 mod later {
-    use super::{ClusterState, Condition, Ha, TierRecorder, World, explain};
+    use super::{ClusterState, Condition, Family, Ha, Referee, TierRecorder, World, explain, paper_raft};
 
     ha_lab_systems::on_demand! {
+        pub(super) fn referee(family: Family) -> Option<Box<dyn Referee>> = |family| match family {
+            Family::PaperRaft => Some(Box::new(paper_raft::RaftReferee::default())),
+            _ => None,
+        };
         pub(crate) fn conditions(world: &World<Ha>, traffic: &TierRecorder) -> Vec<Condition> = explain::conditions;
         pub(crate) fn cluster_state(world: &World<Ha>) -> Option<(ClusterState, bool)> = explain::cluster_state;
     }

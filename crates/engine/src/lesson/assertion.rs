@@ -6,13 +6,13 @@
 use ha_lab_sim::{Micros, SimTime, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::inspect::current_master;
-use ha_lab_systems::ha::paper_raft::{self, Server};
 use ha_lab_systems::measure::{Metrics, MetricsRecorder, Share};
 use serde::{Deserialize, Serialize};
 
 use super::{ForecastOutcome, Step};
+use crate::families::referee;
 use crate::player::Player;
-use crate::scenario::{Run, Scenario};
+use crate::scenario::Scenario;
 
 /// The period that [`Metric::ServedLast5s`] covers.
 const RECENT_US: Micros = 5_000_000;
@@ -183,7 +183,7 @@ impl Metric {
 
     /// Returns the metrics that a scenario has, in serialization order.
     pub fn of(scenario: &Scenario) -> Vec<Self> {
-        if scenario.paper_raft().is_some() { Self::OF_RAFT.into() } else { Self::OF_SERVICE.into() }
+        if scenario.shape().has_clients { Self::OF_SERVICE.into() } else { Self::OF_RAFT.into() }
     }
 
     /// Returns the metric's field name in a lesson.
@@ -262,25 +262,6 @@ impl Metric {
             }
         }))
     }
-
-    /// Returns the metric's value in a run of the paper's Raft, or `None` if it isn't one of those.
-    fn observe_raft(self, run: &Run) -> Option<u64> {
-        let world = run.world();
-        let servers = || world.config().layout.data.iter().filter_map(|id| paper_raft::server(world, *id));
-        Some(match self {
-            Self::Term => servers().map(|server| server.term()).max()?.into(),
-            Self::CommitIndex => servers().map(|server| server.commit_index).max()?.into(),
-            Self::MatchingLogs => {
-                let leader = paper_raft::leader(world).and_then(|id| paper_raft::server(world, id));
-                let matching =
-                    |leader: &Server| servers().filter(|it| it.persistent.log == leader.persistent.log).count();
-                leader.as_deref().map_or(0, matching) as u64
-            }
-            Self::OverwrittenEntries => run.overwritten_entries(),
-            Self::Violations => run.raft_violation().is_some().into(),
-            _ => return None,
-        })
-    }
 }
 
 impl Bounds {
@@ -320,7 +301,7 @@ impl Verdict {
 
 /// Returns the field of an assertion that names the master.
 pub(super) fn master_field(scenario: &Scenario) -> &'static str {
-    if scenario.paper_raft().is_some() { "leader" } else { "master" }
+    if scenario.conventions().has_own_names { "leader" } else { "master" }
 }
 
 /// Returns the fields of an assertion about a scenario, other than `until`.
@@ -330,7 +311,7 @@ pub(super) fn fields(scenario: &Scenario) -> Vec<&'static str> {
 
 /// Returns the current master.
 pub(super) fn master(world: &World<Ha>) -> Master {
-    let master = paper_raft::leader(world).or_else(|| current_master(world));
+    let master = referee(world.config()).map_or_else(|| current_master(world), |referee| referee.master(world));
     let index = master.and_then(|machine| world.config().layout.data_index(machine));
     index.map_or(Master::Nobody, |index| Master::Node(index as u8))
 }
@@ -341,7 +322,7 @@ impl Assertion {
         let mut verdicts = self.judge_run(player.world(), player.metrics_recorder(), player.now());
         for verdict in &mut verdicts {
             if let Condition::Within(metric, bounds) = verdict.fact
-                && let Some(amount) = metric.observe_raft(player.run())
+                && let Some(amount) = player.run().referee().and_then(|it| it.metric(player.world(), metric))
             {
                 verdict.found = ObservedValue::Amount(amount);
                 verdict.holds = bounds.contains(verdict.found);

@@ -104,7 +104,7 @@ impl Step {
         if self.is_text_only {
             return Vec::new();
         }
-        if self.snapshot.session.scenario.paper_raft().is_some() {
+        if !self.snapshot.session.scenario.shape().has_clients {
             let declared = self.show.iter().flatten().copied();
             return declared
                 .filter(|panel| *panel == Panel::Sequence || *panel == Panel::SequenceAlone && self.task.is_none())

@@ -498,9 +498,9 @@ impl Reader {
         Some(Forecast { of: kind, until: until.unwrap_or(snapshot.session.now), why })
     }
 
-    /// Reports a field that the paper's Raft can't have.
+    /// Reports a field that a system without clients can't have.
     fn require_service(&mut self, node: &Node, snapshot: &Snapshot) {
-        if snapshot.session.scenario.paper_raft().is_some() {
+        if !snapshot.session.scenario.shape().has_clients {
             self.advise(node, Advice::NeedsService);
         }
     }
@@ -652,9 +652,10 @@ impl Reader {
 
     fn master(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Master> {
         let snapshot = snapshot?;
-        if let Some(raft) = snapshot.session.scenario.paper_raft() {
+        let scenario = &snapshot.session.scenario;
+        if scenario.conventions().has_own_names {
             let servers =
-                (0..raft.servers).map(|index| (snapshot.session.scenario.server_name(index), Master::Node(index)));
+                (0..scenario.layout().data.len() as u8).map(|index| (scenario.node_name(index), Master::Node(index)));
             let all: Vec<(String, Master)> = servers.chain([("nobody".to_owned(), Master::Nobody)]).collect();
             let leader = all.iter().find(|(name, _)| node.value.as_str() == Some(name)).map(|(_, leader)| *leader);
             if leader.is_none() {

@@ -1,8 +1,6 @@
 //! Serializes a lesson, writing each snapshot in its shortest readable form and omitting defaults.
 
 use ha_lab_sim::SimTime;
-use ha_lab_systems::ha::Part;
-use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::sort;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
@@ -165,10 +163,10 @@ fn has_fields_of_version_8(step: &Step) -> bool {
     !step.marked.is_empty() || step.answered_at.is_some() || step.figure == Some(StepFigure::Uptime)
 }
 
-/// Whether a step has what releases which read only version 7 would reject: the paper's Raft, a value of `x`, or a newer word.
+/// Whether a step has what releases which read only version 7 would reject: a newer system, a value of `x`, or a newer word.
 fn needs_version_8(step: &Step) -> bool {
     let is_new = |scenario: &Scenario| {
-        scenario.paper_raft().is_some()
+        scenario.conventions().first_lesson_format == 8
             || scenario.written_values().next().is_some()
             || scenario.words.iter().any(|(term, _)| term >= Term::X)
     };
@@ -366,8 +364,7 @@ fn assertion(assertion: &Assertion, scenario: &Scenario) -> Value {
             Condition::Master(master) => {
                 let name = match master {
                     Master::Nobody => "nobody".to_owned(),
-                    Master::Node(index) if scenario.paper_raft().is_some() => scenario.server_name(index),
-                    Master::Node(index) => short_name(Part::Data(index)),
+                    Master::Node(index) => scenario.node_name(index),
                 };
                 fields.insert(master_field(scenario).to_owned(), name.into())
             }

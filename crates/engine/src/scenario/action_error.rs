@@ -110,5 +110,5 @@ pub enum ActionError {
     ScriptDecides,
     /// A step of the paper's Raft can't be done.
     #[error("{0}")]
-    Step(super::StepError),
+    Step(crate::families::StepError),
 }

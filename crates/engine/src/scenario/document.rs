@@ -23,7 +23,7 @@ use super::drawing::{Cards, Drawing, StagePart};
 use super::link_rules::{LinkRule, MAX_LINK_RULES};
 use super::options::{Machines, Network, Router};
 use super::parse::parse;
-use super::presets::presets;
+use super::presets::loaded_presets;
 use super::ranges::{LONGEST, MAX_SAFE_INTEGER};
 use super::systems::Setup;
 use super::words::Words;
@@ -397,7 +397,7 @@ impl Scenario {
             return None;
         }
         // Parsing all of them would take longer than the edit.
-        let candidates = presets().iter().filter(|preset| preset.json.contains(self.story.en.as_str()));
+        let candidates = loaded_presets().iter().filter(|preset| preset.json.contains(self.story.en.as_str()));
         let mut all = std::iter::once(Self::default()).chain(candidates.filter_map(|preset| parse(preset.json).ok()));
         all.find(|built_in| built_in.story == self.story)
     }

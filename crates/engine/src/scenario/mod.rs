@@ -27,7 +27,7 @@ mod problem;
 mod problems;
 pub mod products;
 mod ranges;
-mod rules;
+pub(crate) mod rules;
 mod run;
 mod schedule;
 #[cfg(test)]
@@ -35,13 +35,13 @@ mod schema;
 mod settings;
 mod spelling;
 mod supervisor;
-mod systems;
+pub(crate) mod systems;
 mod tiers;
 pub mod timings;
 mod wiring;
 mod words;
 mod write;
-mod yaml;
+pub(crate) mod yaml;
 
 pub use action_error::ActionError;
 pub use advice::{Advice, time_text};
@@ -65,7 +65,6 @@ pub use ha_lab_systems::ha::manager::{
     Cluster, Continuous, DataPath, Election, Etcd, Hashicorp, Jvm, LeaseConfig, Manager, ManagerLease, Members,
     Reads as ReadLevel, Ticks, Timing, Wire, Workers, Zookeeper,
 };
-pub use ha_lab_systems::ha::paper_raft::{PaperRaft, SafetyRule};
 pub use ha_lab_systems::ha::pool::{
     BalancerConfig as Balancer, Check, Ejection, PassiveCheck, PoolConfig as Pool, Retries, RetryBudget, Service,
     Strategy, WarmUp, WorkerConfig as Worker,
@@ -86,14 +85,12 @@ pub(crate) use ranges::MAX_SAFE_INTEGER;
 pub use ranges::{LENGTHS, Length, RANGES, Range, Table, range_of};
 pub use run::AppliedAction;
 pub(crate) use run::has_no_agent;
-pub use run::{Run, Skipped, StepError, trace_hash};
+pub use run::{Run, Skipped, trace_hash};
 pub use schedule::STEP_US;
 pub use schedule::{Schedule, ScheduleEntry};
 pub use spelling::closest;
 pub use supervisor::{LivenessProbe, StartLimit, Supervisor};
-pub use systems::paper_raft::RaftRule;
-pub use systems::paper_raft::read_log;
-pub use systems::{Redundancy, Setup, SingleNode, Stateless, Theory};
+pub use systems::{Conventions, Redundancy, Setup, SingleNode, Stateless, Theory};
 pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};
 pub use yaml::read_machines;

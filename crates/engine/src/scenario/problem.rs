@@ -327,7 +327,7 @@ pub enum Rule {
     /// A value of `x` is short, and has no surrounding whitespace or invisible characters.
     WrittenValue,
     /// A requirement of the paper's Raft.
-    Raft(super::RaftRule),
+    Raft(crate::families::RaftRule),
 }
 
 impl fmt::Display for Rule {

@@ -14,7 +14,7 @@ use super::write::to_value;
 use super::{settings, wiring};
 
 /// A rule violation.
-pub(super) struct Violation {
+pub(crate) struct Violation {
     /// The fields involved. The error is reported on the first.
     pub fields: Vec<Path>,
     /// The value found.
@@ -24,7 +24,7 @@ pub(super) struct Violation {
 }
 
 /// Returns all rule violations.
-pub(super) fn check(scenario: &Scenario) -> Vec<Violation> {
+pub(crate) fn check(scenario: &Scenario) -> Vec<Violation> {
     let mut checker = Checker { scenario, layout: scenario.layout(), added: 0, scaled: 0, violations: Vec::new() };
     scenario.system.options().check(&mut checker);
     checker.tiers();
@@ -41,8 +41,8 @@ pub(super) fn check(scenario: &Scenario) -> Vec<Violation> {
 /// Collects the rule violations of a scenario.
 pub(crate) struct Checker<'a> {
     /// The scenario being checked.
-    pub(super) scenario: &'a Scenario,
-    pub(super) layout: Layout,
+    pub(crate) scenario: &'a Scenario,
+    pub(crate) layout: Layout,
     /// The number of data nodes, beyond those of the layout, that the field being checked may refer to.
     added: usize,
     /// The most app servers that an action scales to, while the faults are checked.
@@ -52,7 +52,7 @@ pub(crate) struct Checker<'a> {
 
 impl Checker<'_> {
     /// Records a violation, to be reported on the first field in `fields`.
-    pub(super) fn refuse(&mut self, rule: Rule, actual: Actual, fields: &[&str]) {
+    pub(crate) fn refuse(&mut self, rule: Rule, actual: Actual, fields: &[&str]) {
         let fields = fields.iter().map(|path| Path::of(path)).collect();
         self.violations.push(Violation { fields, actual, rule });
     }
@@ -212,9 +212,7 @@ impl Checker<'_> {
         let shape = self.scenario.shape();
         let field = |field: &str| format!("{at}.{name}.{field}");
         let violated = match action {
-            _ if let Some(rule) = super::systems::paper_raft::broken_by(action, self.scenario.paper_raft()) => {
-                Some(Rule::Raft(rule))
-            }
+            _ if let Some(rule) = crate::families::broken_by(action, self.scenario) => Some(rule),
             _ if let Some(rule) = super::kubernetes::broken_by(action, &self.layout) => Some(rule.into()),
             Action::Cordon { on }
             | Action::DeletePod { on }
@@ -381,7 +379,7 @@ impl Checker<'_> {
         }
     }
 
-    pub(super) fn zone(&mut self, zone: u8, at: &str) {
+    pub(crate) fn zone(&mut self, zone: u8, at: &str) {
         let count = self.scenario.network.zones.len();
         if usize::from(zone) >= count {
             self.refuse(Rule::Exists { count }, Actual::literal(zone), &[at, "network.zones"]);

@@ -5,27 +5,23 @@ mod growth;
 mod kubernetes;
 mod memory;
 mod own_value;
-mod paper_raft;
-mod raft_watch;
 mod settings;
 mod supervision;
 mod tiers;
 
 use ha_lab_sim::{Fault, Machine, MachineId, Origin, SimTime, Sink, Status, TraceHash, World};
+use ha_lab_systems::event_loop;
 use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
 use ha_lab_systems::ha::manager::EnsembleConfig;
 use ha_lab_systems::ha::manager::registry::UNHEARD;
 use ha_lab_systems::ha::message::Command;
-use ha_lab_systems::ha::paper_raft::leader;
 use ha_lab_systems::ha::roles::{Roles, Watch};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::shards::Worker;
 use ha_lab_systems::ha::{Ha, Layout, Node, Shape, timer_to_fire};
 
 pub use self::applied::AppliedAction;
-pub use self::paper_raft::StepError;
-use self::raft_watch::RaftWatch;
 use self::supervision::Supervision;
 use super::action::{ANY, Action, Kind, Target, TargetsMut};
 use super::action_error::ActionError;
@@ -34,6 +30,7 @@ use super::plan::{Plan, Planned};
 use super::ranges;
 use super::schedule::Schedule;
 use super::write::to_value;
+use crate::families::{self, Referee, StepError};
 
 /// The maximum number of skipped actions that are recorded.
 const SKIPPED: usize = 64;
@@ -65,8 +62,7 @@ pub struct Run {
     own_requests: [u8; 2],
     /// The values that the user has given those writes.
     written_values: Vec<String>,
-    /// The past of the paper's Raft, if that is the system.
-    raft: Option<Box<RaftWatch>>,
+    referee: Option<Box<dyn Referee>>,
 }
 
 /// A planned action that could not be applied.
@@ -98,7 +94,7 @@ impl Run {
             skipped: Vec::new(),
             own_requests: [0; 2],
             written_values: Vec::new(),
-            raft: scenario.paper_raft().map(|_| Box::default()),
+            referee: families::referee(world.config()),
             world,
         }
     }
@@ -202,7 +198,7 @@ impl Run {
     /// Fails if the machine doesn't exist or no machine has the role.
     pub fn resolve(&self, target: Target) -> Result<MachineId, ActionError> {
         let found = match target {
-            Target::Master | Target::Leader if self.raft.is_some() => leader(&self.world),
+            Target::Master | Target::Leader if let Some(referee) = &self.referee => referee.master(&self.world),
             // A program can go back to the master of an older epoch.
             Target::Master if self.world.config().is_scripted() => current_master(&self.world).or(self.roles.master),
             Target::Master => self.roles.master,
@@ -214,6 +210,28 @@ impl Run {
             _ => return self.layout().machine(target).ok_or(ActionError::NoSuchMachine(target)),
         };
         found.ok_or(ActionError::NobodyIs(target))
+    }
+
+    /// Returns what applies the system's own rules to the run, if it has any.
+    pub(crate) fn referee(&self) -> Option<&dyn Referee> {
+        self.referee.as_deref()
+    }
+
+    /// Runs the world's events up to and including `until`.
+    fn run_world_until(&mut self, until: SimTime, sink: &mut impl Sink<Ha>) {
+        while self.referee.is_some() && self.world.next_at().is_some_and(|at| at <= until) {
+            self.advance_world(sink);
+        }
+        event_loop::run_until(&mut self.world, until, &mut self.roles, sink);
+    }
+
+    /// Runs the world's next event. Returns false if there is none.
+    fn advance_world(&mut self, sink: &mut impl Sink<Ha>) -> bool {
+        let has_advanced = event_loop::advance(&mut self.world, &mut self.roles, sink);
+        if self.referee.as_mut().is_some_and(|referee| referee.ends_run(&self.world)) {
+            self.world.halt();
+        }
+        has_advanced
     }
 
     fn next_planned(&mut self, sink: &mut impl Sink<Ha>) {
@@ -337,7 +355,10 @@ impl Run {
 
     /// Returns the faults that implement an action.
     fn faults(&self, action: &Action) -> Result<Vec<Fault<Ha>>, ActionError> {
-        if let Some(fault) = self.raft_step(action)? {
+        families::check_step(action, self.world.config())?;
+        if let Some(referee) = &self.referee
+            && let Some(fault) = referee.fault(self, action)?
+        {
             return Ok(vec![fault]);
         }
         let needs_data = matches!(
@@ -464,7 +485,7 @@ impl Run {
     }
 
     /// Returns `machine` if a process is running on it.
-    fn running(&self, target: Target, machine: MachineId) -> Result<MachineId, ActionError> {
+    pub(crate) fn running(&self, target: Target, machine: MachineId) -> Result<MachineId, ActionError> {
         let is_running = self.world.machine(machine).status().has_process();
         if is_running { Ok(machine) } else { Err(ActionError::NotRunning(target)) }
     }

@@ -155,12 +155,14 @@ impl Scenario {
     pub fn world(&self, seed: u64) -> WorldSpec<Ha> {
         let config = self.config(seed);
         let parts = config.layout.parts();
-        WorldSpec {
+        let mut world = WorldSpec {
             machines: parts.iter().map(|(id, _)| self.machine(&config, *id)).collect(),
             links: parts.iter().flat_map(|from| parts.iter().map(|to| self.link(&config, *from, *to))).collect(),
             connection_timeout_us: self.network.connection_timeout_us,
             config: Rc::new(config),
-        }
+        };
+        self.system.options().adapt(self, &mut world);
+        world
     }
 
     fn machine(&self, config: &Config, id: MachineId) -> MachineSpec {
@@ -171,12 +173,10 @@ impl Scenario {
         // A pod is up if it has a node that is.
         let hardware =
             if deployment.is_some() { Cluster::initial(config).pod(id).and_then(|pod| pod.node) } else { Some(id) };
-        // In the paper's Raft, disks and restarts take no time.
-        let time = |us: Micros| if config.paper_raft().is_some() { 0 } else { us };
         MachineSpec {
-            boot_us: time(self.machines.boot_us),
-            start_us: time(deployment.and_then(|deployment| deployment.startup_us).unwrap_or(self.machines.start_us)),
-            sync_us: time(self.machines.sync_us),
+            boot_us: self.machines.boot_us,
+            start_us: deployment.and_then(|deployment| deployment.startup_us).unwrap_or(self.machines.start_us),
+            sync_us: self.machines.sync_us,
             clock_offset_us: clock.map_or(0, |clock| clock.offset_us),
             clock_rate_ppb: clock.map_or(0, |clock| clock.rate_ppb),
             up: hardware.is_some() && self.machines.down.iter().all(|target| layout.machine(*target) != hardware),
@@ -190,13 +190,9 @@ impl Scenario {
         let client = |part| matches!(part, Part::Client(_));
         let latency = if client(from.1) || client(to.1) { self.network.to_clients } else { self.network.between_nodes };
         let added_us = config.placement.as_ref().and_then(|placement| placement.latency_us(from.0, to.0)).unwrap_or(0);
-        // The default latency suits the default timeouts of the paper's Raft. With the paper's own, nobody would ever win.
-        let raft = self.paper_raft().filter(|_| latency == super::Latency::default());
-        let usual_us = super::PaperRaft::default().election_lo_us;
-        let scaled = |us: Micros| raft.map_or(us, |raft| us * raft.election_lo_us.min(usual_us) / usual_us);
         LinkSpec {
-            latency_lo_us: scaled(latency.lo_us) + added_us,
-            latency_hi_us: scaled(latency.hi_us) + added_us,
+            latency_lo_us: latency.lo_us + added_us,
+            latency_hi_us: latency.hi_us + added_us,
             loss_ppm: self.network.loss_ppm,
         }
     }

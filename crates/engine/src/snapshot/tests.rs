@@ -3,7 +3,7 @@
 use ha_lab_sim::SimTime;
 
 use super::*;
-use crate::scenario::{Action, parse};
+use crate::scenario::{Action, parse, presets};
 
 fn at(ms: u64) -> SimTime {
     SimTime::from_us(ms * 1_000)

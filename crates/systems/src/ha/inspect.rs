@@ -202,10 +202,7 @@ impl Note {
     /// Whether the note marks a transition of its node's state machine that belongs in the run's summary.
     pub fn is_turn(&self) -> bool {
         match self {
-            Self::Raft(note) => note.is_key_event(),
-            Self::PaperRaft(note) => note.is_key(),
-            Self::Zab(note) => note.is_key_event(),
-            Self::Service(note) => note.is_key_event(),
+            crate::own_note!() => self.own().is_key(),
             Self::Suspected { .. }
             | Self::Canvassing { .. }
             | Self::Decided { .. }
@@ -225,9 +222,7 @@ impl Note {
             | Self::Agent(_)
             | Self::Script(_)
             | Self::Outside
-            | Self::Registry(_)
             | Self::Sentinel(_)
-            | Self::Kubernetes(_)
             | Self::QueueFull { .. }
             | Self::QueueEased { .. }
             | Self::RetriesStopped { .. }

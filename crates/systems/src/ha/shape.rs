@@ -24,6 +24,8 @@ pub struct Shape {
     pub decider: Decider,
     /// Whether clients connect to the system's own load balancers instead of using a router.
     pub has_balancers: bool,
+    /// Whether clients send requests. Otherwise the system has no status, metrics or incidents.
+    pub has_clients: bool,
 }
 
 /// How many masters a system has.

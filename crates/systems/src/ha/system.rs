@@ -124,7 +124,7 @@ impl System for Ha {
     }
 
     fn is_by_hand(config: &Rc<Config>) -> bool {
-        config.paper_raft().is_some_and(|raft| raft.by_hand)
+        config.is_by_hand()
     }
 
     fn is_turn(note: &Note) -> bool {

@@ -159,10 +159,10 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
             )
         }
         ActionError::Kubernetes(rule) => {
-            let rule = crate::stage::kubernetes::rule(lang, *rule);
+            let rule = crate::families::kubernetes::rule(lang, *rule);
             say!(lang, "This action needs {rule}.", "此操作需要{rule}。")
         }
-        ActionError::Step(error) => crate::stage::paper_raft::step_error(lang, *error, names),
+        ActionError::Step(error) => crate::families::step_error(lang, *error, names),
         ActionError::NoSuchPod(target) => {
             let target = name_of(*target);
             say!(lang, "There is no pod {target} right now.", "目前没有名为 {target} 的 Pod。")

@@ -1,6 +1,6 @@
 //! The names and one-sentence explanations of options and metrics.
 
-use crate::stage::kubernetes::KubernetesOptions;
+use crate::families::kubernetes::KubernetesOptions;
 use crate::{Lang, ScheduleOptions, ServiceOptions};
 
 /// A name with a one-sentence explanation.

@@ -19,7 +19,7 @@ texts! {
     no_master: "No node is master when the prediction ends. Let it run longer, or allow “nobody”.", "预测结束时没有主节点。请延长运行时间，或允许回答“没有主节点”。";
 
     // Why a panel can't be shown.
-    not_in_paper_raft: "doesn't exist for the Raft of the paper", "在论文版 Raft 中不存在";
+    needs_clients: "doesn't exist for the Raft of the paper", "在论文版 Raft 中不存在";
     no_outage: "would be empty: there has been no outage by this moment", "会是空的：此时还没有发生中断";
     no_data: "would be empty: this system stores no data", "会是空的：该系统不存储数据";
     no_model: "would be empty: the step has no \"calculator\" field", "会是空的：这一步没有 \"calculator\" 字段";

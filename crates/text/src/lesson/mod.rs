@@ -69,10 +69,10 @@ pub fn claimed(lang: Lang, condition: &Condition) -> String {
     say!(lang, "{metric}: {expected}", "{metric}：{expected}")
 }
 
-/// Like [`claimed`], but names a leader of the paper's Raft as its scenario does.
+/// Like [`claimed`], but uses the scenario's names for a system whose lessons do.
 pub fn claimed_in(lang: Lang, condition: &Condition, scenario: &Scenario) -> String {
     match *condition {
-        Condition::Master(node) if scenario.paper_raft().is_some() => {
+        Condition::Master(node) if scenario.conventions().has_own_names => {
             let leader = leader(lang, node, scenario);
             say!(lang, "Leader: {leader}", "领导者：{leader}")
         }
@@ -80,16 +80,16 @@ pub fn claimed_in(lang: Lang, condition: &Condition, scenario: &Scenario) -> Str
     }
 }
 
-/// Like [`found`], but names a leader of the paper's Raft as its scenario does.
+/// Like [`found`], but uses the scenario's names for a system whose lessons do.
 pub fn found_in(lang: Lang, verdict: &Verdict, scenario: &Scenario) -> String {
     match verdict.found {
-        ObservedValue::Master(node) if scenario.paper_raft().is_some() => leader(lang, node, scenario),
+        ObservedValue::Master(node) if scenario.conventions().has_own_names => leader(lang, node, scenario),
         _ => found(lang, verdict),
     }
 }
 
 fn leader(lang: Lang, node: Master, scenario: &Scenario) -> String {
-    if let Master::Node(index) = node { scenario.server_name(index) } else { master(lang, node) }
+    if let Master::Node(index) = node { scenario.node_name(index) } else { master(lang, node) }
 }
 
 /// Formats a goal that a challenge's worst run missed: "Lost writes: 1 in the worst run (goal: 0)".

@@ -31,7 +31,7 @@ pub(crate) fn describe(lang: Lang, condition: &Condition, names: &Names) -> Stri
                 say!(lang, "{cut}.", "{cut}。")
             }
         }
-        Condition::Kubernetes(state, _) => crate::stage::kubernetes::caption(lang, state, names),
+        Condition::Kubernetes(state, _) => crate::families::kubernetes::caption(lang, state, names),
         Condition::TrafficMoved(zone) => {
             let zone = names.zone(lang, zone);
             say!(lang, "All traffic is directed to {zone}.", "流量已全部切到 {zone}。")

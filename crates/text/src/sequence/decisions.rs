@@ -222,7 +222,7 @@ impl Wording<'_> {
                 };
             }
             D::KillsContainer { pod, probe, failures } => {
-                let (pod, probe) = (name(pod), crate::stage::kubernetes::probe(lang, probe));
+                let (pod, probe) = (name(pod), crate::families::kubernetes::probe(lang, probe));
                 let plural = if failures == 1 { "" } else { "s" };
                 return say!(
                     lang,

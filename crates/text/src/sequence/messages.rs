@@ -111,9 +111,9 @@ impl Wording<'_> {
             | Body::Stopping { .. }
             | Body::Cooldown { .. }
             | Body::Group(_)
-            | Body::Kubernetes(_)
-            | Body::PaperRaft(_)
             | Body::Shard(..) => plain(),
+            #[allow(unreachable_patterns, reason = "some families have labels above")]
+            ha_lab_systems::own_message!() => plain(),
         }
     }
 

@@ -8,9 +8,12 @@ use crate::texts::texts;
 use crate::{Lang, Names, length, message_between};
 
 texts! {
-    /// The fixed texts of the schedule's marks and of dropping a message.
+    /// The fixed texts of the schedule's marks, of dropping a message, and of a task by hand.
     ByHandTexts;
 
+    leader: "Leader", "领导者";
+    task_how: "Use the buttons of the servers and the messages. The lab checks the goal after each step.", "使用服务器和消息上的按钮。每走一步，实验室都会检查目标。";
+    solution_steps: "Select Next step below the servers to go through the steps.", "点服务器下方的“下一步”，逐步查看。";
     scheduled: "Scheduled", "预设";
     cancelled: "Cancelled", "已取消";
     remove: "Remove", "移除";
@@ -21,7 +24,7 @@ texts! {
 }
 
 impl Lang {
-    /// Returns the fixed texts of the schedule's marks and of dropping a message.
+    /// Returns the fixed texts of the schedule's marks, of dropping a message, and of a task by hand.
     pub fn by_hand(self) -> &'static ByHandTexts {
         match self {
             Self::En => &ByHandTexts::EN,

@@ -105,7 +105,7 @@ pub fn name(lang: Lang) -> &'static str {
 /// Says that a scenario has no prediction, and why.
 pub fn no_formula(lang: Lang, scenario: &ha_lab_engine::scenario::Scenario) -> &'static str {
     if scenario.script().is_none() {
-        return crate::stage::kubernetes::no_formula(lang);
+        return crate::families::kubernetes::no_formula(lang);
     }
     words!(lang, "No formula can model a script. Simulate it instead.", "公式无法描述自己写的程序，请改用模拟。")
 }

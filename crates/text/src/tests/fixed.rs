@@ -19,7 +19,7 @@ fn fixed_texts_are_well_formed() {
     let most = [
         Texts::ALL,
         ClusterTexts::ALL,
-        crate::stage::paper_raft::board::BoardTexts::ALL,
+        crate::families::BoardTexts::ALL,
         ScheduleTexts::ALL,
         edit::EditTexts::ALL,
         build::BuildTexts::ALL,
@@ -58,7 +58,7 @@ fn fixed_texts_are_well_formed() {
             choose::ChooseTexts::ALL,
             partition::PartitionTexts::ALL,
             service::ServiceStageTexts::ALL,
-            crate::stage::kubernetes::KubernetesTexts::ALL,
+            crate::families::kubernetes::KubernetesTexts::ALL,
             crate::data::DataTexts::ALL,
             crate::stage::gist::BlockedWrites::ALL,
             forecast::ForecastTexts::ALL,
@@ -91,7 +91,7 @@ fn every_label_has_a_name_and_one_sentence_that_explains_it() {
         .chain(ClusterOptions::ALL)
         .chain(ScheduleOptions::ALL)
         .chain(ServiceOptions::ALL)
-        .chain(crate::stage::kubernetes::KubernetesOptions::ALL)
+        .chain(crate::families::kubernetes::KubernetesOptions::ALL)
         .chain(Actions::ALL)
         .chain(MetricLabels::ALL)
     {

@@ -52,7 +52,9 @@ pub fn zone_mark(lang: Lang, zones: &[u8], is_down: bool, names: &Names) -> [Str
 pub fn fault_mark(lang: Lang, origin: Origin, fault: &Fault<Ha>, name: &str) -> String {
     let impact = Impact::of(fault);
     match *fault {
-        Fault::Command(_, Command::Kubernetes(command)) => crate::stage::kubernetes::command_mark(lang, command, name),
+        Fault::Command(_, Command::Kubernetes(command)) => {
+            crate::families::kubernetes::command_mark(lang, command, name)
+        }
         Fault::MachineCrash(_) | Fault::PowerLoss(_) if origin == Origin::Process => {
             say!(lang, "{name} powered off", "{name} 被断电")
         }

@@ -113,7 +113,7 @@ fn is_comparison_or_hand_in() -> bool {
 /// and an embedding page can bring a scenario with a sequence figure at any time.
 pub fn of_view(lab: &Lab) -> Option<Group> {
     if lab.is_small_frame() {
-        return lab.sequence_place().filter(|_| lab.has_service()).map(|_| Group::Sequence);
+        return lab.sequence_place().filter(|_| !lab.has_own_stage()).map(|_| Group::Sequence);
     }
     let is_shown = lab.has_started() && lab.page() == Page::Lab;
     (is_shown && (lab.details() || lab.main_view() == MainView::Spacetime)).then_some(Group::Tools)
@@ -125,5 +125,5 @@ pub fn of_run(lab: &Lab) -> Option<Group> {
     if lab.awaits_families() {
         return Some(Group::Families);
     }
-    (lab.has_script() || !lab.has_service()).then_some(Group::Code)
+    (lab.has_script() || lab.has_own_stage()).then_some(Group::Code)
 }

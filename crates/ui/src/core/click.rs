@@ -36,9 +36,9 @@ impl Lab {
 
     /// Reports a dropped message or a fired timer from event number `first` on.
     fn report_momentary_fault(&mut self, first: u64) {
-        // The stage of the paper's Raft says so itself.
+        // A system's own stage says so itself.
         let mut new =
-            self.player.key_events().iter().rev().take_while(|record| record.order >= first && self.has_service());
+            self.player.key_events().iter().rev().take_while(|record| record.order >= first && !self.has_own_stage());
         if let Some(record) =
             new.find(|record| matches!(&record.event, Event::Fault { fault, .. } if is_momentary(fault)))
         {

@@ -4,8 +4,8 @@ use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{Pace, Player, Session};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_text::{Lang, Names};
+use ha_lab_view::families::OwnStageView;
 use ha_lab_view::stage::layout::StageLayout;
-use ha_lab_view::stage::paper_raft::RaftView;
 
 use super::highlight::Highlight;
 use super::{Dialog, Environment, Lab, MainView, Menu, Page, TermLinks, Twin};
@@ -133,9 +133,9 @@ impl Lab {
         self.hint
     }
 
-    /// Returns what the user has opened on the stage of the paper's Raft.
-    pub fn raft_view(&self) -> RaftView {
-        self.raft_view
+    /// Returns what the user has opened on a system's own stage.
+    pub fn own_stage_view(&self) -> OwnStageView {
+        self.own_stage_view
     }
 
     /// Whether scheduled faults are hidden, because they would give away what a lesson is about to ask.

@@ -10,11 +10,11 @@ use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::{Lang, Names};
+use ha_lab_view::families::OwnStageView;
 use ha_lab_view::guide::Glossary;
 use ha_lab_view::playback::auto_speed::AutoSpeed;
 use ha_lab_view::stage::card::node::is_probe_message;
 use ha_lab_view::stage::layout::StageLayout;
-use ha_lab_view::stage::paper_raft::RaftView;
 use ha_lab_view::stage::service::GaugeChoice;
 use web_sys::Element;
 use yew::{Callback, Html};
@@ -82,7 +82,7 @@ pub struct Lab {
     pub(super) step_data: Option<super::StepData>,
     pub(super) lesson_pictures: super::pictures::LessonPictures,
     pub(super) main_view: MainView,
-    pub(super) raft_view: RaftView,
+    pub(super) own_stage_view: OwnStageView,
     pub(super) dialog: Option<Dialog>,
     pub(super) menu: Option<Menu>,
     pub(super) popover: bool,
@@ -191,7 +191,7 @@ impl Lab {
             step_data: None,
             lesson_pictures: super::pictures::LessonPictures::default(),
             main_view: MainView::Stage,
-            raft_view: RaftView::default(),
+            own_stage_view: OwnStageView::default(),
             dialog: None,
             menu: None,
             popover: false,

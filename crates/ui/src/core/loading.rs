@@ -44,9 +44,14 @@ impl Lab {
         self.player.scenario().script().is_some() || self.twin.as_ref().is_some_and(|twin| twin.lab.has_script())
     }
 
-    /// Whether the run has clients, and so a status, metrics and Why?. The paper's Raft has none.
-    pub fn has_service(&self) -> bool {
-        self.player.scenario().paper_raft().is_none()
+    /// Whether the run has clients, and so a status, metrics and Why?.
+    pub fn has_clients(&self) -> bool {
+        self.player.scenario().shape().has_clients
+    }
+
+    /// Whether the system has a stage of its own instead of cards. That has its own buttons, sentences and sequence figure.
+    pub fn has_own_stage(&self) -> bool {
+        ha_lab_view::families::has_own_stage(self.player.scenario())
     }
 
     /// Whether the run waits at its start until the interpreter has arrived.

@@ -2,7 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_text::Lang;
-use ha_lab_view::stage::paper_raft::RaftView;
+use ha_lab_view::families::OwnStageView;
 use ha_lab_view::stage::service::GaugeChoice;
 
 use super::{Dialog, Event, Fold, Lab, MainView, Menu, Mode, Page, Tab, TermLinks};
@@ -106,8 +106,8 @@ impl Lab {
         }
     }
 
-    pub fn set_raft_view(&mut self, view: RaftView) {
-        self.dirty |= std::mem::replace(&mut self.raft_view, view) != view;
+    pub fn set_own_stage_view(&mut self, view: OwnStageView) {
+        self.dirty |= std::mem::replace(&mut self.own_stage_view, view) != view;
     }
 
     /// Opens a menu, or closes it if it is open.

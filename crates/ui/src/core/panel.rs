@@ -92,7 +92,7 @@ impl Panel {
 impl Lab {
     /// Whether the panel has the [tabs of Details](Tab::DETAILS).
     pub fn details(&self) -> bool {
-        self.panel.has_details && !self.is_stage_only() && self.has_service()
+        self.panel.has_details && !self.is_stage_only() && self.has_clients()
     }
 
     pub fn set_details(&mut self, is_open: bool) {

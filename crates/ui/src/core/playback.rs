@@ -89,7 +89,7 @@ impl Lab {
     /// Sets the speed that a scenario recommends, or Auto if that is the default one.
     pub fn reset_speed(&mut self, permille: u32) {
         self.pace.set_speed(permille);
-        if self.has_service() {
+        if self.has_clients() {
             (self.pace, self.auto_speed) = (self.pace.clone().or_auto(), AutoSpeed::default());
         }
     }

@@ -78,7 +78,6 @@ pub fn is_role_change(note: &Note) -> bool {
             | Note::Registry(_)
             | Note::Service(service::Note::Vrrp { .. } | service::Note::Breaker { .. })
             | Note::Raft(_)
-            | Note::PaperRaft(_)
             | Note::Zab(_)
     )
 }

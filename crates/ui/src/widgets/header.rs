@@ -52,7 +52,7 @@ pub fn preferences(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let is_lab = lab.page() == Page::Lab;
     html! {
         <div class="tools">
-            if is_lab && lab.has_service() {
+            if is_lab && lab.has_clients() {
                 { Button { test_id: "details".into(), class: "text", text: t.details, title: t.details_explain,
                     pressed: Some(lab.details()), ..Button::default() }.html(effects, Effect::ToggleDetails) }
             }

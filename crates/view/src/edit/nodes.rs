@@ -169,7 +169,6 @@ pub(super) fn shrink(system: &mut Setup, index: u8) {
         }
     };
     match system {
-        Setup::SingleNode(_) | Setup::Stateless(_) | Setup::PaperRaft(_) => {}
         Setup::MasterStandby(MasterStandby {
             standbys: 1,
             replication,
@@ -213,5 +212,7 @@ pub(super) fn shrink(system: &mut Setup, index: u8) {
             pool.nodes -= 1;
             remove_from(&mut pool.balancer.weights);
         }
+        // The others have a fixed number of nodes.
+        _ => {}
     }
 }

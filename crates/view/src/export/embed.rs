@@ -7,6 +7,7 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_text::export::embed as say;
 use ha_lab_text::{Lang, Names};
 
+use crate::families;
 use crate::stage::layout::scaling::{Zoom, fit_stage};
 use crate::stage::layout::{RouterKind, StageOptions};
 
@@ -136,8 +137,8 @@ pub fn scene_height(player: &Player, names: &Names, width: f64, figure: Option<f
     // These match `embed.css` and `sequence-scene.css`.
     const SIDE_BY_SIDE_WIDTH: f64 = 680.0;
     const AROUND_FIGURE: f64 = 28.0;
-    if let Some(raft) = player.scenario().paper_raft() {
-        return raft_height(raft.servers, player.scenario().view.sequence, width);
+    if let Some(own) = families::own_height(player.scenario(), width) {
+        return own;
     }
     let figure_width = (0.44 * width).clamp(376.0, 560.0) + 16.0;
     let figure = figure.unwrap_or(USUAL_FIGURE_HEIGHT) + AROUND_FIGURE;
@@ -151,7 +152,7 @@ pub fn scene_height(player: &Player, names: &Names, width: f64, figure: Option<f
 
 /// Returns the height of a lab whose scene would like to be `scene` high, with `around` above and below it.
 pub fn total_height(scenario: &Scenario, scene: f64, around: f64) -> f64 {
-    let can_scroll = scenario.view.sequence.is_some() && scenario.paper_raft().is_none();
+    let can_scroll = scenario.view.sequence.is_some() && !families::has_own_stage(scenario);
     let most = if can_scroll { (SCREEN_HEIGHT - around).max(LEAST_SCENE_HEIGHT) } else { scene };
     (scene.min(most) + around).ceil()
 }
@@ -175,17 +176,6 @@ fn height_of(player: &Player, names: &Names, width: f64, drawing: &Drawing) -> f
     let (height, scale) =
         heights.into_iter().fold(heights[0], |best, next| if next.0 < best.0 - ROW_HEIGHT { next } else { best });
     height * scale
-}
-
-/// Returns the height of the stage of the paper's Raft. The numbers match `paper-raft.css`.
-fn raft_height(servers: u8, sequence: Option<SequencePlace>, width: f64) -> f64 {
-    let (row, around) = match width {
-        ..=606.0 => (99.0, 340.0),
-        ..=940.0 => (67.0, 300.0),
-        _ => (67.0, 170.0),
-    };
-    let rows = if sequence == Some(SequencePlace::Alone) { 0.0 } else { row * f64::from(servers) };
-    rows + around + sequence.map_or(0.0, |_| 340.0)
 }
 
 /// Estimates the height of a whole lab of this width, so that its poster can reserve that before the lab has loaded.

@@ -1,18 +1,25 @@
 //! The list of the families of systems, with what each draws. The page fetches that code on demand.
 
 mod cluster;
+pub mod paper_raft;
 mod service;
 
 use ha_lab_engine::explain::Situation;
 use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::sequence::Options;
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::{Config, Family, Ha, Layout};
 use ha_lab_text::stage::manager::ShardNews;
-use ha_lab_text::{Names, NodeActivity};
+use ha_lab_text::{Lang, Names, NodeActivity};
+use serde::{Deserialize, Serialize};
 
 pub use self::later::conditions;
 pub(crate) use self::later::*;
 use crate::drawing::geometry::Path;
+use crate::export::figure::FigureOptions;
+use crate::guide::thumbnail::Thumbnail;
+use crate::sequence::Figure;
 use crate::stage::layout::{Placement, StageLayout, StageOptions};
 use crate::stage::lock::Lock;
 use crate::stage::service::{Condition, Moving, Plan, ServiceStage};
@@ -69,6 +76,47 @@ impl Stage for Usual {}
 /// Returns what a system's families draw, in the order in which their answers count.
 pub(crate) fn of_system(config: &Config) -> impl Iterator<Item = &'static dyn Stage> {
     config.families().map(stage)
+}
+
+/// Whether a system has a stage of its own instead of cards. The functions below have an answer only for such a system.
+pub fn has_own_stage(scenario: &Scenario) -> bool {
+    scenario.paper_raft().is_some()
+}
+
+/// What the user has opened on such a stage.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnStageView {
+    /// The ID of the message whose comparison is shown.
+    pub message: Option<u64>,
+    /// Whether the user has switched the sequence figure on or off.
+    pub toggles_sequence: bool,
+    /// Whether the safety rules are listed.
+    pub shows_rules: bool,
+}
+
+/// Returns the height that its stage needs at this width.
+pub(crate) fn own_height(scenario: &Scenario, width: f64) -> Option<f64> {
+    Some(paper_raft::size::height(scenario.paper_raft()?.servers, scenario.view.sequence, width))
+}
+
+/// Returns its picture in the list of scenarios.
+pub(crate) fn own_thumbnail(scenario: &Scenario) -> Option<Thumbnail> {
+    Some(paper_raft::size::thumbnail(scenario.paper_raft()?.servers))
+}
+
+/// Draws its stage as a figure.
+pub(crate) fn own_figure(player: &Player, options: &FigureOptions) -> Option<String> {
+    player.scenario().paper_raft().map(|_| paper_raft::figure::logs(player, options))
+}
+
+/// Returns its sequence figure, which has every message and no subject. Returns `None` before the first message, too.
+pub fn own_sequence(player: &Player, options: &Options, lang: Lang) -> Option<Figure> {
+    player.scenario().paper_raft().and_then(|_| Figure::of_paper_raft(player, options, lang))
+}
+
+/// Says why it has no sequence figure yet.
+pub(crate) fn own_sequence_missing(scenario: &Scenario, lang: Lang) -> Option<&'static str> {
+    scenario.paper_raft().map(|_| ha_lab_text::families::paper_raft::board::texts(lang).no_sequence)
 }
 
 /// Lets a split page run and draw every system.

@@ -170,7 +170,7 @@ fn amounts(form: &mut Form, base: &str, tag: &str, lang: Lang) {
     form.add(&at("hang"), s.requests, Control::Choice(one_of_two(s.requests_fail, s.requests_hang)), true);
     let releases = [Release::Working, Release::Crashing, Release::Failing].map(|release| Choice {
         group: "",
-        name: ha_lab_text::stage::kubernetes::release(lang, release).into(),
+        name: ha_lab_text::families::kubernetes::release(lang, release).into(),
         explain: "",
         contents: to_value(&release),
     });

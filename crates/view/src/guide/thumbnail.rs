@@ -30,7 +30,7 @@ pub const FEATURED: [(&str, u64); 12] = [
 
 /// The room in which the stage is laid out before it is scaled down.
 const SIZE: (f64, f64) = (940.0, 430.0);
-const MARGIN: f64 = 24.0;
+pub(crate) const MARGIN: f64 = 24.0;
 
 /// A small picture.
 pub struct Thumbnail {
@@ -44,25 +44,10 @@ pub struct Thumbnail {
     pub machines: Vec<(Rect, Option<Icon>, [&'static str; 2])>,
 }
 
-/// Returns the picture of the paper's Raft: a row for each server.
-fn rows_of_logs(servers: u8) -> Thumbnail {
-    let row = |index: u8| Rect { x: MARGIN, y: MARGIN + 80.0 * f64::from(index), w: 760.0, h: 64.0 };
-    let parts = |row: Rect| {
-        [(row, None, ["--edge", "--surface"]), (Rect { w: 80.0, ..row }, Some(Icon::Shield), ["--up", "--surface"])]
-    };
-    let bounds = Rect { x: 0.0, y: 0.0, w: 760.0 + 2.0 * MARGIN, h: row(servers).y };
-    Thumbnail {
-        bounds,
-        areas: Vec::new(),
-        wires: Vec::new(),
-        machines: (0..servers).map(row).flat_map(parts).collect(),
-    }
-}
-
 /// Simulates a scenario up to a second, and returns its picture.
 pub fn thumbnail(scenario: &Scenario, second: u64) -> Thumbnail {
-    if let Some(raft) = scenario.paper_raft() {
-        return rows_of_logs(raft.servers);
+    if let Some(own) = crate::families::own_thumbnail(scenario) {
+        return own;
     }
     let mut player = Player::new(scenario.clone());
     player.seek(SimTime::from_secs(second));

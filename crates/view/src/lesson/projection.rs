@@ -3,7 +3,7 @@
 use ha_lab_engine::lesson::{Panel, Step};
 use serde::{Deserialize, Serialize};
 
-use crate::stage::paper_raft::RaftView;
+use crate::families::OwnStageView;
 
 /// The views of the run that the audience window renders from its own simulation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,8 +20,8 @@ pub struct Projection {
     pub shows_causes: bool,
     /// The outage in the breakdown, if the presenter chose one.
     pub outage: Option<usize>,
-    /// What the stage of the paper's Raft shows.
-    pub raft: RaftView,
+    /// What a system's own stage shows.
+    pub own_stage: OwnStageView,
     /// The names of the panels that the presenter has switched on or off.
     toggled: Vec<String>,
 }

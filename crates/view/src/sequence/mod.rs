@@ -7,7 +7,6 @@
 mod foresight;
 mod layout;
 mod mermaid;
-mod paper_raft;
 mod subject;
 
 pub use foresight::Foresight;
@@ -25,6 +24,7 @@ pub use layout::{Drawing, Shape};
 pub(crate) use subject::has_subject;
 pub use subject::{PendingCauses, ShownSequence, automatic, of_harm, recent_harms, with_causes};
 
+use crate::families;
 use crate::playback::captions;
 
 /// A figure shorter than this shows its times in milliseconds.
@@ -85,7 +85,7 @@ pub enum Mark {
 /// Returns the options that leave out what a scenario's `view` or a lesson's step hides.
 pub fn options(player: &Player, drawing: &scenario::Drawing) -> Options {
     let hide = drawing.hide.iter().filter_map(|target| player.run().resolve(*target).ok()).collect();
-    let rows = if player.scenario().paper_raft().is_some() { limits::MAX_ROWS } else { limits::ROWS };
+    let rows = if families::has_own_stage(player.scenario()) { limits::MAX_ROWS } else { limits::ROWS };
     Options { hide, rows, ..Options::default() }
 }
 
@@ -141,26 +141,24 @@ impl Figure {
         Self { lang, heading: String::new(), lanes, rows: vec![row; EMPTY_ROWS], remark: None }
     }
 
-    /// Returns a run's figure with its author's words. `choose` finds the rows, unless the system is the paper's Raft.
+    /// Returns a run's figure with its author's words. `choose` finds the rows, unless the system has a stage of its own.
     pub fn of_run(
         player: &Player,
         options: &Options,
         lang: Lang,
         choose: impl FnOnce() -> Option<Sequence>,
     ) -> Option<Self> {
-        let figure = match player.scenario().paper_raft() {
-            Some(_) => Self::of_paper_raft(player, options, lang)?,
-            None => Self::new(player, &choose()?, lang),
+        let figure = if families::has_own_stage(player.scenario()) {
+            families::own_sequence(player, options, lang)?
+        } else {
+            Self::new(player, &choose()?, lang)
         };
         Some(figure.with_authors_words(player))
     }
 
     /// Says why a run has no figure.
     pub fn missing(player: &Player, options: &Options, lang: Lang) -> &'static str {
-        match player.scenario().paper_raft() {
-            Some(_) => ha_lab_text::stage::paper_raft::board::texts(lang).no_sequence,
-            None => say::missing(lang, options),
-        }
+        families::own_sequence_missing(player.scenario(), lang).unwrap_or_else(|| say::missing(lang, options))
     }
 
     /// Adds the author's captions that appear during the figure, and makes an author's title its heading.
@@ -200,7 +198,7 @@ impl Figure {
         self
     }
 
-    fn write_times(&mut self) {
+    pub(crate) fn write_times(&mut self) {
         let times = || self.rows.iter().map(|row| row.stamp.at);
         let length_us = times().max().zip(times().min()).map_or(0, |(last, first)| last.since(first));
         let decimals = if length_us < SHORT_US { 3 } else { 1 };

@@ -16,7 +16,6 @@ pub mod lock;
 pub mod manager;
 pub mod marks;
 pub mod messages;
-pub mod paper_raft;
 pub mod partition;
 mod picture;
 pub mod rates;

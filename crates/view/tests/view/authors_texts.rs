@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use ha_lab_engine::families::paper_raft::SafetyRule;
 use ha_lab_engine::lesson::{Lesson, built_in_lessons};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::products::{product, products};
 use ha_lab_engine::scenario::timings::timings;
 use ha_lab_engine::scenario::{
-    Action, Cue, EventButton, SafetyRule, Scenario, Target, Text, Words, parse, preset, presets, read, set_key,
-    to_value,
+    Action, Cue, EventButton, Scenario, Target, Text, Words, parse, preset, presets, read, set_key, to_value,
 };
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::service::Tier;
@@ -20,10 +20,10 @@ use ha_lab_view::analysis::diagnosis::Advice;
 use ha_lab_view::edit::build::{Step, TierPanel, tiers_to_add};
 use ha_lab_view::edit::manager::switch_manager;
 use ha_lab_view::edit::{Addition, Change, Edit, add_node, quick_settings, remove_node, rename};
+use ha_lab_view::families::paper_raft::{LogsForm, toggle_by_hand, toggle_rule};
 use ha_lab_view::forms::scenario_text::ScenarioText;
 use ha_lab_view::forms::settings::{self, Control, Draft, Field, Page, change_list, toggled};
 use ha_lab_view::results::compare::Suggestions;
-use ha_lab_view::stage::paper_raft::{LogsForm, toggle_by_hand, toggle_rule};
 use serde_json::{Value, json};
 
 /// An edit, which returns the edited scenario unless it is refused.

@@ -344,7 +344,7 @@ fn step_json(step: &Step, result: &StepResult) -> Json {
     let scenario = &step.snapshot.session.scenario;
     let claims = result.verdicts.iter().map(|verdict| {
         let subject = match verdict.fact {
-            Condition::Master(_) if scenario.paper_raft().is_some() => "leader",
+            Condition::Master(_) if scenario.conventions().has_own_names => "leader",
             Condition::Master(_) => "master",
             Condition::Within(metric, _) => metric.name(),
         };

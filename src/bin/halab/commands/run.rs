@@ -18,6 +18,7 @@ use ha_lab_text::{self as i18n, Names};
 use super::SCENARIO_HELP;
 use crate::document::{Playback, Source, check_service};
 use crate::error::Error;
+use crate::families::{ClusterEvents, RaftNotes};
 use crate::language::{lang, tr};
 use crate::output::{write_json, write_reworded};
 use crate::overrides::Overrides;
@@ -25,8 +26,6 @@ use crate::persistence::Replay;
 use crate::prediction::PredictedVsObserved;
 use crate::report::Report;
 use crate::report::ejections::Ejections;
-use crate::report::kubernetes::ClusterEvents;
-use crate::report::paper_raft::RaftNotes;
 use crate::{progress, trace, values};
 
 /// The most failed switchovers that are reported, and the most refused commands.
@@ -114,9 +113,10 @@ impl Sink<Ha> for Sinks {
 /// Returns the writer for the path of `--trace`, if there is one.
 fn trace_writer(path: Option<&Path>, scenario: &Scenario, run: &Run) -> Result<Option<trace::Writer>, Error> {
     let Some(path) = path else { return Ok(None) };
-    // The paper's Raft has no standard names: a server may be called "b" without being the second.
+    // With names of its own, a server may be called "b" without being the second.
     let config = run.world().config();
-    let names = if scenario.paper_raft().is_some() { Names::in_scenario(scenario, config) } else { Names::of(config) };
+    let names =
+        if scenario.conventions().has_own_names { Names::in_scenario(scenario, config) } else { Names::of(config) };
     if path == Path::new("-") {
         return Ok(Some(trace::Writer::new(Box::new(crate::terminal::stdout()), names)));
     }

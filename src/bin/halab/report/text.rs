@@ -53,7 +53,7 @@ pub fn print_latency(responses: [Option<Response>; 2], out: &mut impl Write) -> 
     row(out, pick("answers", "延迟"), &tr!("writes {writes}; reads {reads}", "写入：{writes}；读取：{reads}"))
 }
 
-pub(super) fn clock(at: SimTime) -> String {
+pub fn clock(at: SimTime) -> String {
     i18n::clock_fine(at.us())
 }
 
@@ -71,8 +71,8 @@ impl Report<'_> {
             self.hash
         );
         writeln!(out, "{run}\n")?;
-        if self.scenario.paper_raft().is_some() {
-            return self.print_raft(out);
+        if let Some(own) = self.print_own(out) {
+            return own;
         }
         for reached in self.recorder.reached_limits() {
             row(out, pick("warning", "警告"), &i18n::playback::limit::reached(lang(), reached, self.names))?;
@@ -106,7 +106,7 @@ impl Report<'_> {
         if self.asks_why { self.print_why(out) } else { Ok(()) }
     }
 
-    pub(super) fn name_of(&self, machine: MachineId) -> String {
+    pub fn name_of(&self, machine: MachineId) -> String {
         self.names.name(lang(), machine)
     }
 

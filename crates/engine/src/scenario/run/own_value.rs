@@ -48,7 +48,7 @@ impl Run {
     }
 
     /// Returns the next write or read, which may go directly to a node.
-    pub(super) fn next_request(&self, action: &Action, on: Option<Target>) -> Result<OwnRequest, ActionError> {
+    pub(crate) fn next_request(&self, action: &Action, on: Option<Target>) -> Result<OwnRequest, ActionError> {
         let is_read = matches!(action, Action::Read { .. });
         let sent = self.own_requests[usize::from(is_read)];
         if sent == MAX_REQUESTS {

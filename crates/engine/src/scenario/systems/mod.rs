@@ -6,17 +6,18 @@
 
 mod cluster;
 mod master_standby;
-pub(super) mod paper_raft;
 mod pool;
 mod single_node;
 mod stateless;
 
+use ha_lab_sim::WorldSpec;
 use ha_lab_systems::ha::config::{ClientConfig as Clients, MasterStandby, NodeConfig, SystemKind};
+use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::manager::{Cluster, Jvm, LeaseConfig, Manager, Workers};
 use ha_lab_systems::ha::options::{Field, HasOptions, part};
 use ha_lab_systems::ha::paper_raft::PaperRaft;
 use ha_lab_systems::ha::pool::PoolConfig as Pool;
-use ha_lab_systems::ha::{Layout, Shape, limits};
+use ha_lab_systems::ha::{Ha, Layout, Part, Shape, limits};
 use serde::{Deserialize, Serialize};
 pub use single_node::SingleNode;
 pub use stateless::Stateless;
@@ -73,6 +74,32 @@ pub(crate) trait System {
 
     /// Makes the system start in steady state, with a master already chosen.
     fn start_warm(&mut self) {}
+
+    /// Whether timers expire and messages arrive only when the user says so.
+    fn is_by_hand(&self) -> bool {
+        false
+    }
+
+    /// Changes the machines and links that every system has.
+    fn adapt(&self, _scenario: &Scenario, _world: &mut WorldSpec<Ha>) {}
+
+    /// Returns how files name its machines and events.
+    fn conventions(&self) -> Conventions {
+        Conventions::default()
+    }
+}
+
+/// How files name a system's machines and events.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Conventions {
+    /// Whether lessons and traces use the scenario's names instead of A, B and C, and call the master the leader.
+    pub has_own_names: bool,
+    /// Whether its events are worded as in a textbook's exercises, such as `time out S1` and `deliver S1 -> S2, S3`.
+    pub(crate) has_exercise_words: bool,
+    /// The options that the YAML form writes in a way of their own.
+    pub(crate) own_keys: &'static [&'static str],
+    /// The first lesson format that can have the system, or 0 for any.
+    pub(crate) first_lesson_format: u8,
 }
 
 /// Defines `Setup` from a list of systems and their names in scenario files.
@@ -89,9 +116,9 @@ macro_rules! systems {
         impl Setup {
             /// Returns every architecture of a service, with its default options.
             pub fn all() -> Vec<Self> {
-                // Without a service, a stateless system is not a valid scenario. The paper's Raft serves no clients.
+                // Without a service, a stateless system is not a valid scenario.
                 let all = [$(Self::$name(<$options>::default())),+];
-                all.into_iter().filter(|setup| !matches!(setup, Self::Stateless(_) | Self::PaperRaft(_))).collect()
+                all.into_iter().filter(|setup| setup.shape().has_clients && !matches!(setup, Self::Stateless(_))).collect()
             }
 
             /// Returns the architecture's name in scenario files.
@@ -185,6 +212,29 @@ impl Scenario {
         self.system.shape()
     }
 
+    /// Whether timers expire and messages arrive only when the user says so.
+    #[doc(hidden)]
+    pub fn is_by_hand(&self) -> bool {
+        self.system.options().is_by_hand()
+    }
+
+    /// Returns how files name its machines and events.
+    #[doc(hidden)]
+    pub fn conventions(&self) -> Conventions {
+        self.system.options().conventions()
+    }
+
+    /// Returns the name that lessons use for a data node.
+    #[doc(hidden)]
+    pub fn node_name(&self, index: u8) -> String {
+        let named = self
+            .machines
+            .names
+            .iter()
+            .find(|named| named.on == Target::Node(index) && self.conventions().has_own_names);
+        named.map_or_else(|| short_name(Part::Data(index)), |named| named.name.clone())
+    }
+
     /// Whether backups are taken.
     pub fn has_backups(&self) -> bool {
         self.system.options().has_backups()
@@ -195,11 +245,11 @@ impl Scenario {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Surroundings {
     /// The number of proxies.
-    pub(super) proxies: usize,
+    pub(crate) proxies: usize,
     /// Whether clients use a DNS server.
-    pub(super) dns: bool,
+    pub(crate) dns: bool,
     /// The number of client groups.
-    pub(super) client_groups: usize,
+    pub(crate) client_groups: usize,
 }
 
 impl Surroundings {
@@ -220,24 +270,24 @@ impl Surroundings {
 #[derive(Debug)]
 pub(crate) struct ProcessConfig {
     /// The kind of system that the nodes run.
-    pub(super) system: SystemKind,
+    pub(crate) system: SystemKind,
     /// The data nodes' settings.
-    pub(super) nodes: NodeConfig,
+    pub(crate) nodes: NodeConfig,
     /// Whether there is no master at the start.
-    pub(super) cold_start: bool,
+    pub(crate) cold_start: bool,
     /// Whether any node with the data serves reads, regardless of the client settings.
-    pub(super) reads_anywhere: bool,
+    pub(crate) reads_anywhere: bool,
 }
 
 /// The option that sets a system's number of nodes.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct NodeOption {
     /// Its path in the JSON format.
-    pub(super) path: &'static str,
+    pub(crate) path: &'static str,
     /// Its value.
-    pub(super) count: u8,
+    pub(crate) count: u8,
     /// The number of nodes that it doesn't count.
-    pub(super) others: u8,
+    pub(crate) others: u8,
 }
 
 /// How many nodes there are, and how many must be up.

@@ -46,7 +46,7 @@ impl HasOptions for SingleNode {
 
 impl SingleNode {
     /// Returns the node's configuration.
-    pub(super) fn node(&self) -> NodeConfig {
+    pub(crate) fn node(&self) -> NodeConfig {
         NodeConfig {
             standbys: 0,
             replication: Replication {

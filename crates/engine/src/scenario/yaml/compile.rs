@@ -53,10 +53,10 @@ impl<'a> Keys<'a> {
 }
 
 /// A document that is being built.
-pub(super) struct Compiler {
+pub(crate) struct Compiler {
     pub(super) document: Value,
     /// The names of the machines that the document has so far.
-    pub(super) directory: Directory,
+    pub(crate) directory: Directory,
     pub(super) sources: Vec<Source>,
     mistakes: Vec<Mistake>,
     pub(super) warnings: Vec<Warning>,
@@ -168,7 +168,7 @@ impl Compiler {
         let Some(entry) = keys.get(name) else { return Some(()) };
         let result = match name {
             "scenario" => self.start_from(entry),
-            "database" if self.means_paper_raft(&entry.value) => self.paper_raft(entry),
+            "database" if let Some(compile) = crate::families::database_compiler(self, entry) => compile(self, entry),
             "database" | "pool" => self.tier(name, entry),
             _ if SERVICE_TIERS.contains(&name) || INGRESSES.contains(&name) => self.section(name, entry),
             "supervisor" => self.section(name, entry),
@@ -190,12 +190,12 @@ impl Compiler {
     }
 
     /// Returns the scenario so far, with defaults for what is invalid.
-    pub(super) fn scenario(&self) -> Scenario {
+    pub(crate) fn scenario(&self) -> Scenario {
         parse_lenient(&self.document)
     }
 
     /// Merges a value into the document.
-    pub(super) fn set(&mut self, path: &Path, value: Value) {
+    pub(crate) fn set(&mut self, path: &Path, value: Value) {
         merge(&nested(path, value), &mut self.document, &Path::default());
     }
 
@@ -268,7 +268,7 @@ impl Compiler {
     }
 
     /// Names machines. Each name comes with its line.
-    pub(super) fn rename(&mut self, key: &str, names: &[(Target, &str, usize)]) {
+    pub(crate) fn rename(&mut self, key: &str, names: &[(Target, &str, usize)]) {
         if names.is_empty() {
             return;
         }
@@ -299,7 +299,7 @@ impl Compiler {
     }
 
     /// Records that the field at `path` comes from this line, key and value.
-    pub(super) fn record(&mut self, path: &Path, line: usize, key: &str, found: &str) {
+    pub(crate) fn record(&mut self, path: &Path, line: usize, key: &str, found: &str) {
         self.sources.push(Source { path: path.clone(), line, key: shorten(key), found: shorten(found) });
     }
 
@@ -339,7 +339,7 @@ impl Compiler {
     }
 
     /// Returns a result's value, or reports its mistake.
-    pub(super) fn check<T>(&mut self, line: usize, result: Result<T, MistakeKind>) -> Option<T> {
+    pub(crate) fn check<T>(&mut self, line: usize, result: Result<T, MistakeKind>) -> Option<T> {
         result.map_err(|kind| self.report(line, || kind)).ok()
     }
 }

@@ -302,7 +302,7 @@ impl Line<'_> {
         let is_one_way = self.has("from") && self.skip(ARROW);
         let mut others = self.names(has_amount)?;
         // An exercise about Raft says "deliver S1 -> S2, S3".
-        if is_one_way && self.directory.is_paper_raft && others.len() > 1 {
+        if is_one_way && self.directory.has_exercise_words && others.len() > 1 {
             others = vec![others.concat()];
         }
         let names = [first, others].concat();

@@ -30,7 +30,7 @@ const VIP_HOLDERS: [&str; 6] = ["vip", "vip holder", "virtual ip", "keepalived m
 const NUMBERED: [&str; 4] = ["lb-", "app-", "broker", "controller"];
 
 /// The names of one scenario's machines.
-pub(super) struct Directory {
+pub(crate) struct Directory {
     /// The custom names.
     custom: Vec<(String, Target)>,
     /// The default names, those of nodes that may be added later last.
@@ -55,7 +55,7 @@ pub(super) struct Directory {
     pub(super) is_pool: bool,
     is_kafka: bool,
     pub(super) is_on_kubernetes: bool,
-    pub(super) is_paper_raft: bool,
+    pub(super) has_exercise_words: bool,
     /// The action that ends a partition with `for`.
     pub(super) partition_end: Action,
     /// The second meanings of the names and events that were read since [`Self::take_warnings`].
@@ -77,7 +77,7 @@ pub(super) fn normalized(name: &str) -> String {
 }
 
 impl Directory {
-    pub(super) fn of(scenario: &Scenario) -> Self {
+    pub(crate) fn of(scenario: &Scenario) -> Self {
         let layout = scenario.layout();
         let parts = layout.parts().into_iter().map(|(machine, part)| (short_name(part), Target::of(&layout, machine)));
         let mut defaults: Vec<_> = parts.collect();
@@ -120,7 +120,7 @@ impl Directory {
             first_vip_holder: scenario.first_vip_holder(),
             is_pool: layout.is_pool(),
             is_on_kubernetes: layout.is_on_kubernetes(),
-            is_paper_raft: scenario.paper_raft().is_some(),
+            has_exercise_words: scenario.conventions().has_exercise_words,
             is_kafka: is_kafka(scenario),
             partition_end: partition_end(scenario),
             warnings: RefCell::default(),
@@ -204,7 +204,7 @@ impl Directory {
     }
 
     /// Returns the one machine that the value of `key` names.
-    pub(super) fn one(&self, key: &str, name: &str) -> Result<Target, MistakeKind> {
+    pub(crate) fn one(&self, key: &str, name: &str) -> Result<Target, MistakeKind> {
         match self.find(name).ok_or_else(|| self.unknown(name))?[..] {
             [target] => Ok(target),
             _ => Err(MistakeKind::value(key, name, Wanted::OneMachine)),
@@ -271,7 +271,7 @@ impl Directory {
         candidates.min_by_key(|target| matches!(target, Target::Node(_) | Target::Member(_)))
     }
 
-    pub(super) fn unknown(&self, found: &str) -> MistakeKind {
+    pub(crate) fn unknown(&self, found: &str) -> MistakeKind {
         let word = normalized(found);
         let stem = word.trim_end_matches(|ch: char| ch.is_ascii_digit());
         if self.is_kafka && matches!(stem, "zookeeper" | "zk") {
@@ -351,7 +351,7 @@ fn roles(scenario: &Scenario) -> Vec<(String, Target)> {
             ("controller", Target::Leader),
         ];
         roles.extend(words.map(|(word, target)| (word.to_owned(), target)));
-    } else if matches!(scenario.system, Setup::Cluster(_) | Setup::PaperRaft(_)) {
+    } else if matches!(scenario.system, Setup::Cluster(_)) || scenario.shape().decider == Decider::Members {
         roles.push(("leader".to_owned(), Target::Leader));
     }
     roles.extend(ensemble_words(scenario).iter().map(|ensemble| (format!("{ensemble} leader"), Target::Leader)));

@@ -356,7 +356,7 @@ impl MistakeKind {
 }
 
 /// Returns a value as a message quotes it.
-pub(super) fn summary(node: &Node) -> &str {
+pub(crate) fn summary(node: &Node) -> &str {
     match &node.content {
         Content::Empty => "",
         Content::Plain(text) | Content::Quoted(text) => text,

@@ -5,15 +5,14 @@
 
 mod assignment;
 mod balancer_product;
-mod compile;
+pub(crate) mod compile;
 mod config_file;
 mod event;
 mod groups;
 mod kubernetes;
 mod machine_lists;
-mod machines;
-mod mistake;
-mod paper_raft;
+pub(crate) mod machines;
+pub(crate) mod mistake;
 mod partitions;
 mod rate;
 mod replication;
@@ -25,12 +24,12 @@ mod service;
 mod surprises;
 #[cfg(test)]
 mod tests;
-mod tier;
+pub(crate) mod tier;
 mod units;
 mod validation;
-mod values;
+pub(crate) mod values;
 mod warning;
-mod write;
+pub(crate) mod write;
 mod zone_names;
 mod zones;
 

@@ -30,7 +30,7 @@ pub(super) fn has_key(key: &str) -> bool {
         || products().iter().any(|product| product.setting(key).is_some())
 }
 
-pub(super) fn options_path(kind: &str) -> Path {
+pub(crate) fn options_path(kind: &str) -> Path {
     Path::of("system").key(kind)
 }
 
@@ -40,7 +40,7 @@ pub(super) fn split_names(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The value of `nodes`.
-pub(super) struct Nodes<'a> {
+pub(crate) struct Nodes<'a> {
     key: &'a str,
     line: usize,
     pub(super) count: usize,
@@ -49,13 +49,13 @@ pub(super) struct Nodes<'a> {
 
 impl<'a> Nodes<'a> {
     /// Whether the short form of a tier is a number or a list of nodes, rather than one word.
-    pub(super) fn is_meant(node: &Node) -> bool {
+    pub(crate) fn is_meant(node: &Node) -> bool {
         let text = summary(node);
         matches!(node.content, Content::List(_)) || text.parse::<f64>().is_ok() || split_names(text).count() > 1
     }
 
     /// Reads a number or a list of names. `machine` returns a node by its index.
-    pub(super) fn read(key: &'a str, node: &'a Node, machine: fn(u8) -> Target) -> Result<Self, MistakeKind> {
+    pub(crate) fn read(key: &'a str, node: &'a Node, machine: fn(u8) -> Target) -> Result<Self, MistakeKind> {
         let invalid = || MistakeKind::node(key, node, Wanted::Nodes);
         let items = match &node.content {
             Content::List(items) => &items[..],
@@ -87,7 +87,7 @@ impl<'a> Nodes<'a> {
     }
 
     /// Returns the data nodes that the keys of a mapping name.
-    pub(super) fn of_keys(key: &'a str, node: &'a Node) -> Option<Self> {
+    pub(crate) fn of_keys(key: &'a str, node: &'a Node) -> Option<Self> {
         let entries = node.entries()?;
         let names = entries.iter().zip(0..=u8::MAX).map(|(it, index)| (Target::Node(index), it.key.as_str(), it.line));
         Some(Self { key, line: node.line, count: entries.len(), names: names.collect() })
@@ -335,7 +335,7 @@ impl Compiler {
     }
 
     /// Sets the field that counts all nodes but `others`, and names the nodes.
-    pub(super) fn set_count(&mut self, path: &Path, nodes: &Nodes, others: usize) -> Option<()> {
+    pub(crate) fn set_count(&mut self, path: &Path, nodes: &Nodes, others: usize) -> Option<()> {
         let range = ranges::in_document(range_of(&path.to_string())?, &self.document);
         self.check(nodes.line, nodes.check(range.min as usize + others, range.max as usize + others))?;
         self.set(path, (nodes.count - others).into());

@@ -51,7 +51,7 @@ pub(super) fn is_off(node: &Node) -> bool {
 }
 
 /// Returns the field that a key names, with or without its unit.
-pub(super) fn field_named(key: &str, fields: Names) -> Option<&'static str> {
+pub(crate) fn field_named(key: &str, fields: Names) -> Option<&'static str> {
     let key = key.to_lowercase().replace(['-', ' '], "_");
     let exact = fields.iter().find(|field| **field == key);
     let by_alias = || fields.iter().find(|field| ALIASES.contains(&(key.as_str(), field)));
@@ -99,7 +99,7 @@ pub(super) fn keys_at(path: &Path) -> Vec<&'static str> {
 
 impl Compiler {
     /// Returns the JSON for the field at `path`, whose key was written as `key`. Reports what is invalid, and leaves it out.
-    pub(super) fn value(&mut self, key: &str, node: &Node, path: &Path) -> Option<Value> {
+    pub(crate) fn value(&mut self, key: &str, node: &Node, path: &Path) -> Option<Value> {
         self.record(path, node.line, key, summary(node));
         let kind = type_of(path);
         let is_switch = !matches!(kind, Type::Flag | Type::Text | Type::Translated | Type::Machine);
@@ -154,7 +154,7 @@ impl Compiler {
     }
 
     /// Converts entries to the object at `path`.
-    pub(super) fn fields<'a>(&mut self, entries: impl IntoIterator<Item = &'a Entry>, path: &Path) -> Value {
+    pub(crate) fn fields<'a>(&mut self, entries: impl IntoIterator<Item = &'a Entry>, path: &Path) -> Value {
         let (fields, mut object) = (names_in(path), Map::new());
         for Entry { line, key, value, .. } in entries {
             let Some(field) = field_named(key, fields) else {

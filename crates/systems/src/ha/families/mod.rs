@@ -15,7 +15,11 @@ use std::rc::Rc;
 use ha_lab_sim::MachineId;
 
 use super::config::{Config, Router};
+use super::decision::Decision;
+use super::message::{Brief, Message};
+use super::note::Note;
 use super::shape::{Decider, Shape};
+use super::topic::Purpose;
 use super::{Durable, Node, Program, client, fencing, router, sentinel, storage};
 
 /// A family besides master-standby.
@@ -70,6 +74,11 @@ impl Config {
         }
     }
 
+    /// Whether timers expire and messages arrive only when the user says so.
+    pub fn is_by_hand(&self) -> bool {
+        self.paper_raft().is_some_and(|raft| raft.by_hand)
+    }
+
     /// Returns the families that the system has besides master-standby, in the order of [`Family::ALL`].
     pub fn families(&self) -> impl Iterator<Item = Family> {
         Family::ALL.into_iter().filter(|family| match family {
@@ -115,6 +124,84 @@ crate::on_demand! {
 /// Returns the processes of a system's families, with master-standby last.
 pub(super) fn of_system(config: &Config) -> impl Iterator<Item = &'static dyn Processes> {
     config.families().map(processes).chain([&master_standby::Machines as _])
+}
+
+/// A family's own type of message.
+pub(super) trait OwnMessage {
+    /// Returns its summary for the trace.
+    fn brief(&self) -> Brief;
+
+    /// Returns its topic, and whether it is an answer.
+    fn topic(&self) -> Purpose;
+}
+
+/// A family's own type of note.
+pub(super) trait OwnNote {
+    /// Whether it is a key event, which is also a turn in the run's summary.
+    fn is_key(&self) -> bool {
+        true
+    }
+
+    /// Returns the decision that it records, unless that is none, or takes a report from its process.
+    fn decision(&self) -> Option<Decision> {
+        None
+    }
+}
+
+/// A pattern for the messages that have a family's own type.
+#[macro_export]
+macro_rules! own_message {
+    () => {
+        $crate::ha::message::Message::Raft(_)
+            | $crate::ha::message::Message::Zab(_)
+            | $crate::ha::message::Message::Registry(_)
+            | $crate::ha::message::Message::Kubernetes(_)
+            | $crate::ha::message::Message::PaperRaft(_)
+    };
+}
+
+/// A pattern for the notes that have a family's own type.
+#[macro_export]
+macro_rules! own_note {
+    () => {
+        $crate::ha::note::Note::Raft(_)
+            | $crate::ha::note::Note::Zab(_)
+            | $crate::ha::note::Note::Registry(_)
+            | $crate::ha::note::Note::Service(_)
+            | $crate::ha::note::Note::Kubernetes(_)
+            | $crate::ha::note::Note::PaperRaft(_)
+    };
+}
+
+impl Message {
+    /// Returns the contents of an [`own_message!`].
+    #[inline(always)]
+    pub(super) fn own(&self) -> &dyn OwnMessage {
+        match self {
+            Self::Raft(own) => own,
+            Self::Zab(own) => own,
+            Self::Registry(own) => &**own,
+            Self::Kubernetes(own) => own,
+            Self::PaperRaft(own) => own,
+            _ => unreachable!("it isn't a family's own"),
+        }
+    }
+}
+
+impl Note {
+    /// Returns the contents of an [`own_note!`].
+    #[inline(always)]
+    pub(super) fn own(&self) -> &dyn OwnNote {
+        match self {
+            Self::Raft(own) => own,
+            Self::Zab(own) => own,
+            Self::Registry(own) => own,
+            Self::Service(own) => own,
+            Self::Kubernetes(own) => own,
+            Self::PaperRaft(own) => own,
+            _ => unreachable!("it isn't a family's own"),
+        }
+    }
 }
 
 /// A type in the list of programs below.

@@ -9,7 +9,6 @@ use serde::Serialize;
 use crate::ha::group_replication;
 use crate::ha::patroni::Call;
 
-use crate::ha::manager::briefs;
 use crate::ha::message::{Answer, Message, OpKind, Refusal};
 use crate::ha::{script, sentinel};
 
@@ -178,10 +177,6 @@ impl MessageBrief<Brief> for Message {
                 summary(Kind::CheckReply, 0, *round, status.is_some().into())
             }
             Self::Accepted { round } => summary(Kind::Accepted, 0, *round, 0),
-            Self::Kubernetes(message) => {
-                let (kind, number) = message.summary();
-                summary(kind, 0, number, 0)
-            }
             Self::Script(message) => match **message {
                 script::Message::Own { summary: [epoch, number, count], .. } => {
                     summary(Kind::Script, epoch, number, count)
@@ -231,11 +226,8 @@ impl MessageBrief<Brief> for Message {
             Self::CacheUpdate { item, version } => {
                 summary(Kind::CacheUpdate, 0, (*item).into(), version.is_some().into())
             }
-            Self::Raft(message) => briefs::raft_brief(message),
-            Self::PaperRaft(message) => crate::ha::paper_raft::brief(message),
-            Self::Zab(message) => briefs::zab_brief(message),
+            crate::own_message!() => self.own().brief(),
             Self::Shard(shard, body) => Brief { lane: *shard, ..body.brief() },
-            Self::Registry(message) => briefs::registry_brief(message),
             Self::Sentinel(message) => sentinel::brief(message),
             Self::Promote { epoch, fenced, .. } => summary(Kind::Promote, *epoch, u32::from(*fenced), 0),
         }

@@ -581,10 +581,7 @@ impl Note {
             | Self::Logged { .. }
             | Self::Tries { .. }
             | Self::LimitReached(_) => false,
-            Self::Raft(note) => note.is_key_event(),
-            Self::PaperRaft(note) => note.is_key(),
-            Self::Zab(note) => note.is_key_event(),
-            Self::Service(note) => note.is_key_event(),
+            crate::own_note!() => self.own().is_key(),
             _ => true,
         }
     }

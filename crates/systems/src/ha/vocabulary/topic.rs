@@ -4,9 +4,8 @@
 
 use ha_lab_sim::MessageBrief as _;
 
-use crate::ha::manager::{Cmd, Ensemble, raft, registry, zab};
+use crate::ha::manager::{Cmd, raft, registry, zab};
 use crate::ha::message::{Message, RequestId};
-use crate::ha::paper_raft::Rpc;
 use crate::ha::patroni::Call;
 use crate::ha::{script, sentinel};
 
@@ -108,17 +107,17 @@ impl Topic {
 }
 
 /// A topic, and whether the message is an answer.
-type Purpose = (Topic, bool);
+pub(in crate::ha) type Purpose = (Topic, bool);
 
-const fn says(topic: Topic) -> Purpose {
+pub(in crate::ha) const fn says(topic: Topic) -> Purpose {
     (topic, false)
 }
 
-const fn answers(topic: Topic) -> Purpose {
+pub(in crate::ha) const fn answers(topic: Topic) -> Purpose {
     (topic, true)
 }
 
-fn vote(is_pre_vote: bool) -> Topic {
+pub(in crate::ha) fn vote(is_pre_vote: bool) -> Topic {
     if is_pre_vote { Topic::PreVote } else { Topic::Vote }
 }
 
@@ -138,7 +137,7 @@ impl Message {
             Self::Advert { .. } => says(T::Advert),
             Self::Check { .. } => says(T::HealthCheck),
             Self::CheckReply { .. } => answers(T::HealthCheck),
-            Self::Accepted { .. } | Self::DnsQuery | Self::DnsAnswer { .. } | Self::Kubernetes(_) => says(T::Routine),
+            Self::Accepted { .. } | Self::DnsQuery | Self::DnsAnswer { .. } => says(T::Routine),
             Self::Canvass { pre, .. } => says(vote(*pre)),
             Self::Ballot { pre, .. } => answers(vote(*pre)),
             Self::Patroni(Call::Request { .. }) => says(T::Survey),
@@ -164,15 +163,7 @@ impl Message {
                 script::Message::Labels { .. } => says(T::Internal),
             },
             Self::Shard(_, inner) => inner.topic(),
-            Self::Raft(message) => of_raft(message),
-            Self::PaperRaft(message) => match message.rpc {
-                Rpc::RequestVote { .. } => says(T::Vote),
-                Rpc::RequestVoteReply { .. } => answers(T::Vote),
-                Rpc::AppendEntries { .. } => says(T::Copy),
-                Rpc::AppendEntriesReply { success, .. } => answers(if success { T::Copy } else { T::Rejection }),
-            },
-            Self::Zab(message) => of_zab(message),
-            Self::Registry(message) => of_registry(message),
+            crate::own_message!() => self.own().topic(),
             Self::Sentinel(message) => of_sentinel(*message),
         }
     }
@@ -235,62 +226,6 @@ impl Message {
             Self::Zab(zab::Message::Ack(zxid)) => Some([zxid.word(); 2]),
             _ => None,
         }
-    }
-}
-
-fn of_raft(message: &raft::Message<Cmd>) -> Purpose {
-    use raft::Message as M;
-    match message {
-        M::RequestVote { pre, .. } => says(vote(*pre)),
-        M::Vote { pre, .. } => answers(vote(*pre)),
-        M::Append { .. } | M::InstallSnapshot { .. } => says(Topic::Copy),
-        M::Appended { .. } => answers(Topic::Copy),
-        M::AppendRefused { .. } => answers(Topic::Rejection),
-        M::Heartbeat { .. } => says(Topic::LeaderHeartbeat),
-        M::HeartbeatReply { .. } => answers(Topic::LeaderHeartbeat),
-        M::TimeoutNow { .. } => says(Topic::Handover),
-        M::ReadIndex { .. } => says(Topic::Serving),
-        M::ReadIndexReply { .. } => answers(Topic::Serving),
-        M::Hello { .. } => says(Topic::Internal),
-        M::Propose { .. } => says(Topic::Forward),
-    }
-}
-
-fn of_zab(message: &zab::Message<Ensemble>) -> Purpose {
-    use zab::Message as M;
-    match message {
-        M::Notification(_) => says(Topic::Vote),
-        M::FollowerInfo { .. } => says(Topic::Join),
-        // A real leader isn't listening yet, so the connection is refused.
-        M::Refused => says(Topic::Internal),
-        M::LeaderInfo { .. } => says(Topic::NewEpoch),
-        M::AckEpoch { .. } => answers(Topic::NewEpoch),
-        M::Diff { .. } | M::Trunc { .. } | M::Snap { .. } => says(Topic::Catchup),
-        M::NewLeader { .. } => says(Topic::NewLeader),
-        M::Ack(zxid) if zxid.counter() == 0 => answers(Topic::NewLeader),
-        M::Ack(_) => answers(Topic::Copy),
-        M::History(_) | M::Propose(_) => says(Topic::Copy),
-        M::UpToDate => says(Topic::News),
-        M::Designate(_) => says(Topic::Handover),
-        M::Ping => says(Topic::LeaderHeartbeat),
-        M::Pong(_) => answers(Topic::LeaderHeartbeat),
-        M::Request(_) => says(Topic::Forward),
-        M::Commit(_) | M::SyncRequest(_) => says(Topic::Serving),
-        M::SyncReply(_) => answers(Topic::Serving),
-    }
-}
-
-fn of_registry(message: &registry::Message) -> Purpose {
-    use registry::Message as M;
-    match message {
-        M::KeepAlive { .. } => says(Topic::KeepAlive),
-        M::Kept { .. } | M::Gone { .. } => answers(Topic::KeepAlive),
-        M::Order { order, .. } => says(Topic::of_order(*order)),
-        M::Ordered { .. } => answers(Topic::Order),
-        M::Watch { .. } | M::Map(_) => says(Topic::Watch),
-        M::Fired { .. } => says(Topic::WatchEvent),
-        M::Look { .. } | M::Found { .. } | M::NodeFired { .. } | M::Unavailable | M::TooNew => says(Topic::News),
-        M::ForwardOrder { .. } | M::ForwardKeepAlive { .. } | M::ForwardKept { .. } => says(Topic::Routine),
     }
 }
 

@@ -177,7 +177,7 @@ pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
         }
         (Action::Gray { hang: false, .. }, ..) => words!(lang, "requests fail", "请求失败").into(),
         (Action::Gray { hang: true, .. }, ..) => words!(lang, "requests hang", "请求挂起").into(),
-        (Action::Rollout { release }, ..) => crate::stage::kubernetes::release(lang, *release).to_owned(),
+        (Action::Rollout { release }, ..) => crate::families::kubernetes::release(lang, *release).to_owned(),
         (Action::Scale { apps }, ..) => apps.to_string(),
         (Action::Set { option, to }, ..) => setting::change(lang, *option, *to),
         (Action::MoveTraffic { zone: None }, ..) => words!(lang, "all zones", "全部可用区").into(),
@@ -448,7 +448,7 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
         Command::CrashLoop => {
             say!(lang, "the process on {actor} starts to crash at every start", "{actor} 的进程开始反复崩溃")
         }
-        Command::Kubernetes(command) => crate::stage::kubernetes::command(lang, command, names),
+        Command::Kubernetes(command) => crate::families::kubernetes::command(lang, command, names),
         Command::BackOff(delay_ms) => {
             let delay = length(lang, u64::from(delay_ms) * 1_000);
             say!(
@@ -572,7 +572,7 @@ fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
         Command::AddNode(_) | Command::AddApp(_) => words!(lang, "added", "已添加").into(),
         Command::BecomeVoter => words!(lang, "becomes a voter", "参与投票").into(),
         Command::CrashLoop => words!(lang, "crash loop", "反复崩溃").into(),
-        Command::Kubernetes(command) => crate::stage::kubernetes::command(lang, command, names),
+        Command::Kubernetes(command) => crate::families::kubernetes::command(lang, command, names),
         Command::BackOff(_) => words!(lang, "restart delayed", "推迟重启").into(),
         Command::GiveUp => words!(lang, "restarts given up", "放弃重启").into(),
         Command::ServiceCrash => words!(lang, "service killed", "服务进程崩溃").into(),

@@ -139,7 +139,7 @@ fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
         }
     };
     let buttons = html! { <>{ play.html(&link.effects, Effect::TogglePlay) }{ restart.html(link, Msg::Restart) }</> };
-    if !lab.has_service() && !lab.is_plain() {
+    if !lab.has_clients() && !lab.is_plain() {
         return html! { <div class="embed-bar">{ buttons }</div> };
     }
     if lab.is_plain() {

@@ -271,18 +271,19 @@ fn the_presenter_has_the_slide_until_they_ask_for_more() {
 
 #[test]
 fn the_audience_sees_what_the_presenter_has_opened_in_the_papers_raft() {
+    use ha_lab_view::families::OwnStageView;
     use ha_lab_view::lesson::{Projection, SyncMessage};
-    use ha_lab_view::stage::paper_raft::RaftView;
 
     let mut lab = Lab::with_builtin("crash");
     lab.switch_mode(Mode::Audience);
     let mut lessons = opened(r#"{"moment": {"scenario": "raft-figure-8", "at": "2s"}}"#, &mut lab);
-    for raft in [RaftView { message: Some(3), toggles_sequence: true, shows_rules: true }, RaftView::default()] {
+    for raft in [OwnStageView { message: Some(3), toggles_sequence: true, shows_rules: true }, OwnStageView::default()]
+    {
         let mut projection = Projection::default();
-        projection.raft = raft;
+        projection.own_stage = raft;
         let received = presenter::Msg::Received(SyncMessage::Project(projection).to_text());
         lessons.update(Msg::Presenter(received), &mut lab, &Link::noop());
-        assert_eq!(lab.raft_view(), raft);
+        assert_eq!(lab.own_stage_view(), raft);
     }
 }
 

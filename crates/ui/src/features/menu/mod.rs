@@ -78,7 +78,7 @@ fn main_items(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     };
     html! {
         <>
-            if lab.has_service() {
+            if lab.has_clients() {
                 { slots.all(Slot::Toolbar) }
                 <hr />
             }

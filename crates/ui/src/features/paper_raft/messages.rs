@@ -1,8 +1,8 @@
 //! The side of the stage: the messages in flight, and what the last step did.
 
 use ha_lab_engine::scenario::Action;
-use ha_lab_text::stage::paper_raft::board::{self as say, texts};
-use ha_lab_view::stage::paper_raft::{MessageCard, Narration};
+use ha_lab_text::families::paper_raft::board::{self as say, texts};
+use ha_lab_view::families::paper_raft::{MessageCard, Narration};
 use yew::{Html, html};
 
 use super::Msg;

@@ -7,11 +7,13 @@ mod sequence;
 mod servers;
 mod tools;
 
-use ha_lab_engine::scenario::{Action, PaperRaft, STEP_US, SafetyRule};
+use ha_lab_engine::families::paper_raft::{PaperRaft, SafetyRule};
+use ha_lab_engine::scenario::{Action, STEP_US};
 use ha_lab_sim::SimTime;
-use ha_lab_text::stage::paper_raft::board::texts;
+use ha_lab_text::families::paper_raft::board::texts;
 use ha_lab_text::text;
-use ha_lab_view::stage::paper_raft::{Board, LogsForm, Narration, RaftView, toggle_by_hand, toggle_rule};
+use ha_lab_view::families::OwnStageView;
+use ha_lab_view::families::paper_raft::{Board, LogsForm, Narration, toggle_by_hand, toggle_rule};
 use yew::{Html, html};
 
 use crate::browser;
@@ -60,10 +62,10 @@ impl Feature for RaftStage {
     const IS_VERBATIM: bool = true;
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        let (scenario, now, shown) = (lab.player().scenario(), lab.player().now(), lab.raft_view());
+        let (scenario, now, shown) = (lab.player().scenario(), lab.player().now(), lab.own_stage_view());
         match (msg, &mut self.form) {
             (Msg::Select(id), _) => {
-                lab.set_raft_view(RaftView { message: (shown.message != Some(id)).then_some(id), ..shown });
+                lab.set_own_stage_view(OwnStageView { message: (shown.message != Some(id)).then_some(id), ..shown });
             }
             (Msg::Back, _) => return self.way_back(lab).into_iter().collect(),
             (Msg::Forward(to), _) => {
@@ -71,7 +73,7 @@ impl Feature for RaftStage {
                 return vec![Effect::JumpTo(to)];
             }
             (Msg::ToggleSequence, _) => {
-                lab.set_raft_view(RaftView { toggles_sequence: !shown.toggles_sequence, ..shown });
+                lab.set_own_stage_view(OwnStageView { toggles_sequence: !shown.toggles_sequence, ..shown });
             }
             (Msg::Sequence(crate::widgets::sequence::Msg::Select(at)), _) => {
                 lab.pause();
@@ -79,7 +81,7 @@ impl Feature for RaftStage {
             }
             (Msg::ShowRules, _) => {
                 self.form = None;
-                lab.set_raft_view(RaftView { shows_rules: !shown.shows_rules, ..shown });
+                lab.set_own_stage_view(OwnStageView { shows_rules: !shown.shows_rules, ..shown });
             }
             (Msg::ToggleRule(rule), _) => {
                 return vec![Effect::Reconfigure(Box::new(toggle_rule(scenario, rule))), Effect::Seek(now)];
@@ -90,7 +92,7 @@ impl Feature for RaftStage {
             (Msg::ToggleForm, Some(_)) => self.form = None,
             (Msg::ToggleForm, None) => {
                 self.form = LogsForm::of(scenario, lab.names()).map(|form| (form, None));
-                lab.set_raft_view(RaftView { shows_rules: false, ..shown });
+                lab.set_own_stage_view(OwnStageView { shows_rules: false, ..shown });
             }
             (Msg::TypeLog(server, text), Some((form, _))) => form.logs[server].1 = text,
             (Msg::TypeTerm(text), Some((form, _))) => form.term = text,
@@ -116,7 +118,7 @@ impl Feature for RaftStage {
         match event {
             Event::RunReplaced => {
                 (self.form, self.replayed_to, self.steps) = Default::default();
-                lab.set_raft_view(RaftView { message: None, ..lab.raft_view() });
+                lab.set_own_stage_view(OwnStageView { message: None, ..lab.own_stage_view() });
             }
             Event::Applying(effect) if matches!(**effect, Effect::Act(_)) => self.replayed_to = None,
             Event::Seeked => self.has_stepped = lab.player().scenario().is_by_hand(),
@@ -166,7 +168,7 @@ impl RaftStage {
 
     fn stage(&self, raft: &PaperRaft, narration: &Narration, lab: &Lab, link: &Link<Msg>) -> Html {
         let board = Board::of(lab.player(), lab.names(), lab.lang());
-        let selected = board.messages.iter().find(|message| Some(message.id) == lab.raft_view().message);
+        let selected = board.messages.iter().find(|message| Some(message.id) == lab.own_stage_view().message);
         html! {
             <main class="stage raft" id="stage" tabindex="-1" data-testid="stage" aria-label={text!(lab.lang(), stage)}>
                 <Styles css={STYLES} />
@@ -184,12 +186,12 @@ impl RaftStage {
                 <div class="r-side">
                     if let Some((form, error)) = &self.form {
                         { tools::logs_form(form, error.as_deref(), lab, link) }
-                    } else if lab.raft_view().shows_rules {
+                    } else if lab.own_stage_view().shows_rules {
                         { tools::rules(raft, lab, link) }
                     } else {
                         { messages::view(&board.messages, selected, raft.by_hand, lab, link) }
                     }
-                    if self.form.is_none() && !lab.raft_view().shows_rules { { messages::happened(narration, lab) } }
+                    if self.form.is_none() && !lab.own_stage_view().shows_rules { { messages::happened(narration, lab) } }
                 </div>
                 <div class="notices">{ notice(lab, &link.effects) }</div>
             </main>
@@ -198,5 +200,5 @@ impl RaftStage {
 }
 
 fn shows_sequence(lab: &Lab) -> bool {
-    !lab.has_service() && lab.sequence_place().is_some() != lab.raft_view().toggles_sequence
+    !lab.has_clients() && lab.sequence_place().is_some() != lab.own_stage_view().toggles_sequence
 }

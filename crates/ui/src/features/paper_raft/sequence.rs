@@ -1,8 +1,8 @@
 //! The sequence figure of the steps so far, in place of the servers or below them.
 
 use ha_lab_text::Lang;
-use ha_lab_text::stage::paper_raft::board::texts;
-use ha_lab_view::sequence::{Figure, options};
+use ha_lab_text::families::paper_raft::board::texts;
+use ha_lab_view::sequence::options;
 use yew::{Html, html};
 
 use super::Msg;
@@ -22,7 +22,7 @@ impl Steps {
         let (player, lang) = (lab.player(), lab.lang());
         let version = Some((player.branch(), player.world().events(), lang));
         if std::mem::replace(&mut self.version, version) != version {
-            let figure = Figure::of_paper_raft(player, &options(player, &lab.drawing()), lang);
+            let figure = ha_lab_view::families::own_sequence(player, &options(player, &lab.drawing()), lang);
             self.figure = figure.map(|figure| SequenceView::of_figure("raft-sequence", figure, self.figure.as_ref()));
             lab.request_render();
         } else if let Some(figure) = &mut self.figure {

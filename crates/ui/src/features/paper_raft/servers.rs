@@ -1,8 +1,8 @@
 //! The rows of the servers, with their logs and buttons.
 
 use ha_lab_engine::scenario::Action;
-use ha_lab_text::stage::paper_raft::board::{self as say, texts};
-use ha_lab_view::stage::paper_raft::{Board, Cell, MessageCard, Row, State, TERM_COLOURS};
+use ha_lab_text::families::paper_raft::board::{self as say, texts};
+use ha_lab_view::families::paper_raft::{Board, Cell, MessageCard, Row, State, TERM_COLOURS};
 use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Lab};

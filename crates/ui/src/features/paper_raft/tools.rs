@@ -1,9 +1,11 @@
 //! The controls below the servers, and the forms for the rules and the logs.
 
-use ha_lab_engine::scenario::{Action, PaperRaft, SafetyRule};
-use ha_lab_text::stage::paper_raft::board::{self as say, texts};
+use ha_lab_engine::families::paper_raft::PaperRaft;
+use ha_lab_engine::families::paper_raft::SafetyRule;
+use ha_lab_engine::scenario::Action;
+use ha_lab_text::families::paper_raft::board::{self as say, texts};
 use ha_lab_text::text;
-use ha_lab_view::stage::paper_raft::{LogsForm, step_name};
+use ha_lab_view::families::paper_raft::{LogsForm, step_name};
 use yew::{Html, InputEvent, SubmitEvent, html};
 
 use super::{Msg, RaftStage, shows_sequence};
@@ -46,7 +48,7 @@ pub fn row(stage: &RaftStage, raft: &PaperRaft, lab: &Lab, link: &Link<Msg>) -> 
             // A lesson's text is about its own logs and rules.
             if !lab.is_small_frame() && !lab.env().is_lesson {
                 { toggle("edit-logs", t.edit_logs, stage.form.is_some()).html(link, Msg::ToggleForm) }
-                { toggle("rules", &rules, lab.raft_view().shows_rules).html(link, Msg::ShowRules) }
+                { toggle("rules", &rules, lab.own_stage_view().shows_rules).html(link, Msg::ShowRules) }
                 { toggle("by-hand", t.by_hand, raft.by_hand).html(link, Msg::ToggleByHand) }
             }
         </div>

@@ -1,5 +1,6 @@
 //! Tests of choosing a scenario, and of the way back to the user's own system, on the whole page.
 
+use super::Msg;
 use crate::core::{Effect, Event};
 use crate::headless::Headless;
 

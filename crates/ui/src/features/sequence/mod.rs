@@ -53,7 +53,7 @@ impl Version {
 
 impl<const IS_IN_FRAME: bool> LiveSequence<IS_IN_FRAME> {
     fn is_shown(lab: &Lab) -> bool {
-        lab.is_small_frame() == IS_IN_FRAME && lab.sequence_place().is_some() && lab.has_service()
+        lab.is_small_frame() == IS_IN_FRAME && lab.sequence_place().is_some() && !lab.has_own_stage()
     }
 }
 

@@ -312,7 +312,7 @@ fn pictures(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
         <div class="figures">
             <div class="choices" role="group" aria-label={lab.lang().share().figure}>
                 { for figures }
-                if lab.has_service() {
+                if lab.has_clients() {
                     { choice("clip", ha_lab_text::export::clip::texts(lab.lang()).animation, state.clip.is_some(), Msg::ShowClip) }
                 }
             </div>

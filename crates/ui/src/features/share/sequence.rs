@@ -60,7 +60,7 @@ impl SequenceExport {
         let player = shown.as_ref().map_or(lab.player(), |(player, _)| player);
         let causes = |harm: &Harm| self.causes.clone().filter(|(kind, _)| *kind == harm.kind()).map(|(_, it)| it);
         let mut drawn = player.run().layout().data.clone();
-        drawn.retain(|server| !lab.has_service() && !options.hide.contains(server));
+        drawn.retain(|server| lab.has_own_stage() && !options.hide.contains(server));
         self.figure = Figure::of_run(player, options, lab.lang(), || {
             let sequence = shown.map(|(_, sequence)| sequence).or_else(|| automatic(player, options, &causes));
             sequence.inspect(|sequence| drawn = sequence.lanes.concat())
@@ -140,7 +140,9 @@ impl SequenceExport {
         };
         html! {
             <div class="choices">
-                if lab.has_service() { <label>{ t.subject }<select data-testid="sequence-subject" {onchange}>{ options }</select></label> }
+                if !lab.has_own_stage() {
+                    <label>{ t.subject }<select data-testid="sequence-subject" {onchange}>{ options }</select></label>
+                }
                 <label class="clip-time">{ t.from }
                     <NumberField id="sequence-from" label={t.from} {lang} input={NumberInput::TIME} value=""
                         placeholder={Some("0 s".to_owned())} on_input={link.reform(Msg::From)} />

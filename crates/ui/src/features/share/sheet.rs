@@ -27,7 +27,7 @@ pub fn view(lab: &Lab, figures: impl Iterator<Item = String>) -> Html {
             <div class="about">
                 <div>
                     <h2>{ format!("{title} · {}", clock(lab.player().now().us())) }</h2>
-                    if lab.twin().is_none() && lab.has_service() {
+                    if lab.twin().is_none() && lab.has_clients() {
                         <p class="now">{ Narration::of(lab.player()).caption.text(lab.lang(), lab.names()) }</p>
                     }
                     <p class="told">{ localized(lab.lang(), &scenario.story) }</p>

@@ -1,7 +1,7 @@
 //! A machine's card, in each of its forms.
 
 use ha_lab_systems::ha::Part;
-use ha_lab_text::stage::kubernetes;
+use ha_lab_text::families::kubernetes;
 use ha_lab_text::unbroken;
 use ha_lab_view::drawing::fixed::tenths;
 use ha_lab_view::drawing::geometry::Rect;

@@ -67,8 +67,8 @@ impl Feature for Stage {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, slots: Slots) -> Option<Html> {
         match slot {
-            // Until the stage of the paper's Raft has loaded.
-            Slot::Main if !lab.has_service() => {
+            // Until that stage has loaded.
+            Slot::Main if lab.has_own_stage() => {
                 Some(yew::html! { <main class="stage" id="stage" aria-busy="true"></main> })
             }
             Slot::Main => Some(view(lab, &link.effects, slots)),

@@ -86,7 +86,7 @@ impl Database {
             (Setup::Pool(_) | Setup::Stateless(_), _) => Some(Self::None),
             (Setup::SingleNode(_), _) => Some(Self::Single),
             (Setup::MasterStandby(_), _) => Some(Self::Replicated),
-            (Setup::Cluster(_) | Setup::PaperRaft(_), _) => None,
+            _ => None,
         }
     }
 

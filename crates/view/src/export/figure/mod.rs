@@ -27,13 +27,12 @@ mod marks;
 mod metrics;
 mod outage;
 mod palette;
-mod paper_raft;
 mod plain;
 mod sequence;
 mod spacetime;
 mod stage;
 mod state_machine;
-mod svg;
+pub(crate) mod svg;
 mod tiers;
 mod timeline;
 
@@ -57,7 +56,7 @@ pub use svg::{TextStyle, truncate, width};
 pub(crate) use svg::{name_width, wrap};
 
 use crate::drawing::geometry::Point;
-use crate::sequence::Figure;
+use crate::families;
 
 /// A kind of figure.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -96,13 +95,12 @@ impl FigureKind {
 
     /// Whether the run has something for this figure to show at the playhead.
     pub fn has_content(self, player: &Player) -> bool {
-        let is_paper_raft = player.scenario().paper_raft().is_some();
         match self {
             Self::Stage => true,
-            Self::Sequence if is_paper_raft => {
-                Figure::of_paper_raft(player, &crate::sequence::options_of_view(player), Lang::En).is_some()
+            Self::Sequence if families::has_own_stage(player.scenario()) => {
+                families::own_sequence(player, &crate::sequence::options_of_view(player), Lang::En).is_some()
             }
-            _ if is_paper_raft => false,
+            _ if !player.scenario().shape().has_clients => false,
             Self::Sequence => crate::sequence::has_subject(player),
             Self::Anatomy => Incident::at_playhead(player, None).is_some(),
             Self::Diagram => machine_with_states(player, player.run().layout().first_node()).is_some(),

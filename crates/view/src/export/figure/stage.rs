@@ -26,8 +26,8 @@ const TIMELINE_FROM_HEIGHT: f64 = 560.0;
 
 /// Draws the stage. A service also gets its timeline, if the figure is high enough.
 pub fn stage(player: &Player, options: &FigureOptions) -> String {
-    if player.scenario().paper_raft().is_some() {
-        return super::paper_raft::logs(player, options);
+    if let Some(own) = crate::families::own_figure(player, options) {
+        return own;
     }
     if player.scenario().view.is_plain() || !player.scenario().view.drawing().is_whole() {
         return super::plain(player, options).0;

@@ -18,7 +18,7 @@ const FONT: &str = "system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, 'Not
 const MIN_NAME_SIZE: f64 = 10.5;
 
 /// An SVG document under construction.
-pub(super) struct Svg<'a> {
+pub(crate) struct Svg<'a> {
     pub(super) options: &'a FigureOptions,
     /// Every text is written in the words of the scenario's product and author.
     names: Names,
@@ -64,7 +64,7 @@ impl TextStyle {
 
 /// The fill and stroke of a shape.
 #[derive(Clone, Copy)]
-pub(super) struct Paint {
+pub(crate) struct Paint {
     pub(super) fill: &'static str,
     pub(super) stroke: &'static str,
     pub(super) width: f64,
@@ -73,11 +73,11 @@ pub(super) struct Paint {
 }
 
 impl Paint {
-    pub(super) const fn fill(fill: &'static str) -> Self {
+    pub(crate) const fn fill(fill: &'static str) -> Self {
         Self { fill, stroke: "", width: 0.0, dashes: "" }
     }
 
-    pub(super) const fn line(stroke: &'static str, width: f64) -> Self {
+    pub(crate) const fn line(stroke: &'static str, width: f64) -> Self {
         Self { fill: "", stroke, width, dashes: "" }
     }
 
@@ -85,7 +85,7 @@ impl Paint {
         Self { stroke, width, ..self }
     }
 
-    pub(super) const fn dashed(self, dashes: &'static str) -> Self {
+    pub(crate) const fn dashed(self, dashes: &'static str) -> Self {
         Self { dashes, ..self }
     }
 }
@@ -93,7 +93,7 @@ impl Paint {
 impl<'a> Svg<'a> {
     /// Starts a figure with this view box, scaled to fit `options`. `title` is its accessible name. The figure of a run uses
     /// its scenario's words.
-    pub(super) fn new(run: Option<&Player>, options: &'a FigureOptions, width: f64, height: f64, title: &str) -> Self {
+    pub(crate) fn new(run: Option<&Player>, options: &'a FigureOptions, width: f64, height: f64, title: &str) -> Self {
         let lang = options.lang.tag();
         let scale = (options.width / width).min(options.height / height);
         let names = run.map_or(Names::PLAIN, Names::of_player);
@@ -114,7 +114,7 @@ impl<'a> Svg<'a> {
         svg
     }
 
-    pub(super) fn finish(mut self) -> String {
+    pub(crate) fn finish(mut self) -> String {
         self.text.push_str("</svg>\n");
         self.text
     }
@@ -150,7 +150,7 @@ impl<'a> Svg<'a> {
     }
 
     /// Draws with an opacity from 0 to 1.
-    pub(super) fn faded(&mut self, opacity: f64, draw: impl FnOnce(&mut Self)) {
+    pub(crate) fn faded(&mut self, opacity: f64, draw: impl FnOnce(&mut Self)) {
         if opacity >= 1.0 {
             return draw(self);
         }
@@ -188,7 +188,7 @@ impl<'a> Svg<'a> {
         self.text.push_str("/>\n");
     }
 
-    pub(super) fn rect(&mut self, rect: Rect, radius: f64, paint: Paint) {
+    pub(crate) fn rect(&mut self, rect: Rect, radius: f64, paint: Paint) {
         let ([x, y, w, h], radius) = ([rect.x, rect.y, rect.w, rect.h].map(tenths), tenths(radius));
         let _ = write!(self.text, "<rect x=\"{x}\" y=\"{y}\" width=\"{w}\" height=\"{h}\" rx=\"{radius}\"");
         self.paint(paint);
@@ -218,7 +218,7 @@ impl<'a> Svg<'a> {
     }
 
     /// Draws one line of text, truncated to `max_width`. `at` is on the baseline.
-    pub(super) fn text(&mut self, at: Point, max_width: f64, style: TextStyle, text: &str) {
+    pub(crate) fn text(&mut self, at: Point, max_width: f64, style: TextStyle, text: &str) {
         let text = self.names.reword(self.options.lang, text);
         self.verbatim(at, style, &truncate(&text, max_width, style));
     }
@@ -230,7 +230,7 @@ impl<'a> Svg<'a> {
     }
 
     /// Returns the width that [`text`](Self::text) needs for a text.
-    pub(super) fn width(&self, text: &str, style: TextStyle) -> f64 {
+    pub(crate) fn width(&self, text: &str, style: TextStyle) -> f64 {
         width(&self.names.reword(self.options.lang, text), style)
     }
 
@@ -293,7 +293,7 @@ impl<'a> Svg<'a> {
     }
 
     /// Draws text wrapped into a box. If it doesn't fit, the font gets smaller, and then it is truncated.
-    pub(super) fn paragraph(&mut self, area: Rect, mut style: TextStyle, text: &str) {
+    pub(crate) fn paragraph(&mut self, area: Rect, mut style: TextStyle, text: &str) {
         let max_lines = |style: TextStyle| ((area.h / (style.size * 1.35)) as usize).max(1);
         let fits =
             |style| self.wrapped(text, area.w, max_lines(style), style).iter().all(|line| width(line, style) <= area.w);

@@ -45,7 +45,7 @@ fn defect(panel: Panel, step: &Step, lang: Lang, stop: &dyn Fn() -> bool) -> Opt
     };
     let is_sequence = matches!(panel, Panel::Sequence | Panel::SequenceAlone);
     Some(match panel {
-        _ if session.scenario.paper_raft().is_some() && !is_sequence => t.not_in_paper_raft,
+        _ if !session.scenario.shape().has_clients && !is_sequence => t.needs_clients,
         // In a challenge, the reader plays the run.
         Panel::Outage if step.challenge.is_none() && player().metrics_recorder().outages().is_empty() => t.no_outage,
         Panel::Writes if !session.scenario.config(session.seed).shape().stores_data => t.no_data,
@@ -67,7 +67,7 @@ fn replaces_stage(panel: Panel) -> bool {
 fn has_sequence(player: &Player, stop: &dyn Fn() -> bool) -> bool {
     let mut foresight = Foresight::new(player, Some(player.now()));
     foresight.advance(stop);
-    foresight.subject().is_some() || player.scenario().paper_raft().is_some()
+    foresight.subject().is_some() || crate::families::has_own_stage(player.scenario())
 }
 
 /// Reports each phrase in the readers' texts that refers to a panel which the step doesn't show.

@@ -33,7 +33,7 @@ impl Draft {
     pub fn run_to_mark(&self, index: usize) -> Option<(Session, SimTime)> {
         let step = self.lesson.steps.get(index).filter(|step| !step.is_text_only)?;
         let (session, now) = (&step.snapshot.session, step.snapshot.session.now);
-        if session.scenario.paper_raft().is_some() || step.task.is_some() || step.challenge.is_some() {
+        if !session.scenario.shape().has_clients || step.task.is_some() || step.challenge.is_some() {
             return None;
         }
         Some(match (&step.question, step.forecast()) {

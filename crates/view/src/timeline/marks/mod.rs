@@ -15,7 +15,8 @@ use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::service::CacheStart;
 use ha_lab_systems::ha::{DefaultName, Ha, Impact, Layout, about};
-use ha_lab_text::stage::{kubernetes, tiers};
+use ha_lab_text::families::kubernetes;
+use ha_lab_text::stage::tiers;
 use ha_lab_text::{
     Lang, Names, action_label, breaker_mark, expiry_mark, fault_mark, promotion_mark, recovery_mark, short_fault_mark,
     traffic_mark, vip_mark, zone_mark,

@@ -89,7 +89,7 @@ impl Line<'_> {
         let first = match names.next().filter(|other| !other.is_empty()) {
             // An exercise about Raft names its commands, such as C1.
             Some([word])
-                if self.directory.is_paper_raft
+                if self.directory.has_exercise_words
                     && is_write
                     && !has_name
                     && value.is_empty()

@@ -115,8 +115,8 @@ pub(super) fn line(actions: &[Action], end: Option<(u64, Vec<Action>)>, director
     let verb = match actions[0] {
         Action::ServiceCrash { .. } if directory.daemons.has_keepalived() => "kill process on",
         Action::Ready { on: Target::KubernetesNode(_) } => "uncordon",
-        Action::FireTimer { .. } if directory.is_paper_raft => "time out",
-        Action::DropMessage { .. } if directory.is_paper_raft => "drop",
+        Action::FireTimer { .. } if directory.has_exercise_words => "time out",
+        Action::DropMessage { .. } if directory.has_exercise_words => "drop",
         Action::DeliverAll => "deliver all",
         Action::RollBack if directory.is_on_kubernetes => "rollout undo",
         _ => verb.map_or(name, |verb| verb.0),

@@ -14,7 +14,7 @@ use serde_json::{Map, Value};
 
 pub use self::assignments::assignments;
 use self::service::Sections;
-use self::text::Item;
+pub(crate) use self::text::Item;
 use super::compile::Compiler;
 use super::kubernetes;
 use super::machines::Directory;
@@ -36,7 +36,7 @@ pub(crate) fn write_event(actions: &[crate::scenario::Action], scenario: &Scenar
     events::line(actions, None, &Directory::of(scenario))
 }
 
-type Entries = Vec<(String, Item)>;
+pub(crate) type Entries = Vec<(String, Item)>;
 
 /// Returns a valid scenario as YAML that has only what differs from the defaults, or from its product's defaults.
 ///
@@ -92,9 +92,8 @@ pub fn to_yaml(scenario: &Scenario) -> String {
             settings.iter().any(|(other, _)| other == key)
                 || product.is_some_and(|product| product.setting(key).is_some())
         };
-        // There, `logs` is a mapping from the servers' names.
-        let has_logs = scenario.paper_raft().is_some() && options.contains_key("logs");
-        if !entries.iter().any(|(key, _)| is_taken(key)) && !has_logs {
+        let has_own_key = scenario.conventions().own_keys.iter().any(|key| options.contains_key(*key));
+        if !entries.iter().any(|(key, _)| is_taken(key)) && !has_own_key {
             settings.extend(entries);
             Path::of("system").remove(&mut rest);
         }
@@ -136,19 +135,8 @@ fn system(scenario: &Scenario, product: Option<&Product>, names: &mut &[NameOf],
     let mut add = |key: &str, item| entries.push((key.to_owned(), item));
     match (product, &scenario.system) {
         (Some(product), _) => add("product", Item::Word(product.name.clone())),
-        (None, Setup::PaperRaft(raft)) => {
-            add("product", Item::Word(super::paper_raft::RAFT.to_owned()));
-            let terms = |log: &Vec<u32>| match log.iter().map(u32::to_string).collect::<Vec<_>>().join(" ") {
-                terms if terms.is_empty() => Item::List(Vec::new()),
-                terms => Item::Word(terms),
-            };
-            match take_nodes(names, count, Target::Node) {
-                Item::List(_) if raft.logs.len() == usize::from(count) => {
-                    let logs = scenario.machines.names.iter().zip(&raft.logs);
-                    add("logs", Item::Block(logs.map(|(named, log)| (named.name.clone(), terms(log))).collect()));
-                }
-                nodes => add("nodes", nodes),
-            }
+        (None, _) if let Some(own) = crate::families::database_entries(scenario, names) => {
+            entries.extend(own);
             return true;
         }
         (None, Setup::Cluster(cluster)) => {
@@ -177,7 +165,7 @@ fn system(scenario: &Scenario, product: Option<&Product>, names: &mut &[NameOf],
 }
 
 /// Returns the value of `nodes`: their names if `names` starts with them, which are then removed, or else their number.
-fn take_nodes(names: &mut &[NameOf], count: u8, machine: fn(u8) -> Target) -> Item {
+pub(crate) fn take_nodes(names: &mut &[NameOf], count: u8, machine: fn(u8) -> Target) -> Item {
     match names.split_at_checked(count.into()) {
         Some((nodes, others)) if nodes.iter().zip(0..).all(|(named, index)| named.on == machine(index)) => {
             *names = others;

@@ -11,7 +11,7 @@ const MAX_INLINE: usize = 32;
 
 /// A value to write.
 #[derive(Clone)]
-pub(super) enum Item {
+pub(crate) enum Item {
     /// A keyword or a number, which needs no quotes.
     Word(String),
     /// Any text.

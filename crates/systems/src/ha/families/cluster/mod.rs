@@ -5,6 +5,7 @@
 
 pub mod manager;
 pub mod shards;
+mod vocabulary;
 
 use std::rc::Rc;
 

@@ -6,7 +6,10 @@ use ha_lab_sim::{LocalTime, MachineId};
 use serde::Serialize;
 
 use super::{Endpoint, PodSpec, ProbeKind, ProbeTarget, Release};
+use crate::ha::families::OwnMessage;
+use crate::ha::message::Brief;
 use crate::ha::message::{self, Kind};
+use crate::ha::topic::{Purpose, Topic, says};
 
 /// A message. Lists are complete, so a later one makes up for any that was lost with its connection.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -53,21 +56,6 @@ pub struct Assigned {
     pub(super) has_started: bool,
     pub(super) restarts: u16,
     pub(super) started_at: Option<LocalTime>,
-}
-
-impl Message {
-    /// Returns the message's kind and its number for the trace.
-    pub(in crate::ha) fn summary(&self) -> (Kind, u32) {
-        match self {
-            Self::Report { renews_lease: true, pods } => (Kind::NodeLease, pods.len() as u32),
-            Self::Report { pods, .. } => (Kind::PodStatus, pods.len() as u32),
-            Self::Pods(pods) => (Kind::Pods, pods.len() as u32),
-            Self::Watch => (Kind::Watch, 0),
-            Self::Endpoints(endpoints) => (Kind::Endpoints, endpoints.len() as u32),
-            Self::Probe { round, .. } => (Kind::Check, *round),
-            Self::Exited => (Kind::Exited, 0),
-        }
-    }
 }
 
 impl From<Message> for message::Message {
@@ -182,5 +170,24 @@ impl Command {
             Self::DeletePod(pod) => (7, pod.number()),
         };
         tag | u64::from(detail) << 8
+    }
+}
+
+impl OwnMessage for Message {
+    fn brief(&self) -> Brief {
+        let (kind, number) = match self {
+            Self::Report { renews_lease: true, pods } => (Kind::NodeLease, pods.len() as u32),
+            Self::Report { pods, .. } => (Kind::PodStatus, pods.len() as u32),
+            Self::Pods(pods) => (Kind::Pods, pods.len() as u32),
+            Self::Watch => (Kind::Watch, 0),
+            Self::Endpoints(endpoints) => (Kind::Endpoints, endpoints.len() as u32),
+            Self::Probe { round, .. } => (Kind::Check, *round),
+            Self::Exited => (Kind::Exited, 0),
+        };
+        Brief { kind, is_probe: false, epoch: 0, number, encoded_detail: 0, lane: 0 }
+    }
+
+    fn topic(&self) -> Purpose {
+        says(Topic::Routine)
     }
 }

@@ -4,6 +4,8 @@ use ha_lab_sim::{MachineId, Micros, StableHash};
 use serde::Serialize;
 
 use super::ProbeKind;
+use crate::ha::decision::Decision;
+use crate::ha::families::OwnNote;
 use crate::ha::note;
 
 /// Why the scheduler finds no node, in the order of its filters.
@@ -121,5 +123,13 @@ impl StableHash for Note {
 impl From<Note> for note::Note {
     fn from(note: Note) -> Self {
         Self::Kubernetes(note)
+    }
+}
+
+impl OwnNote for Note {
+    /// The rest of a pod's life has no sequence figure.
+    fn decision(&self) -> Option<Decision> {
+        let Self::Unhealthy { pod, probe, failures } = *self else { return None };
+        (probe != ProbeKind::Readiness).then_some(Decision::KillsContainer { pod, probe, failures })
     }
 }

@@ -85,7 +85,7 @@ use crate::ha::wait::{Query, Wait};
 
 /// Returns the shape of a master with standbys, or of a single node if nothing decides on a failover.
 pub const fn shape(decider: Decider) -> Shape {
-    Shape { stores_data: true, masters: Masters::One, decider, has_balancers: false }
+    Shape { stores_data: true, masters: Masters::One, decider, has_balancers: false, has_clients: true }
 }
 
 /// The role of a data node.

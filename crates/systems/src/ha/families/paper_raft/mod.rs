@@ -16,13 +16,14 @@ use ha_lab_consensus::paper::{Effect, Input as ServerInput};
 use ha_lab_sim::{Event, Input, LocalTime, MachineId, Outbox, Rng, World};
 
 pub use self::options::{PaperRaft, SafetyRule};
-use super::{Boot, Processes};
+use super::{Boot, OwnMessage, OwnNote, Processes};
 use crate::ha::config::SystemKind;
 use crate::ha::manager::raft;
 use crate::ha::message::{Brief, Command, Kind, Timer};
 use crate::ha::parts::early_timer::EarlyTimer;
 use crate::ha::program::Program;
 use crate::ha::shape::{Decider, Masters};
+use crate::ha::topic::{Purpose, Topic, answers, says};
 use crate::ha::{self, Config, Durable, Ha, Node, Shape, Write, inspect};
 
 /// The most entries in a log.
@@ -31,8 +32,13 @@ pub const MAX_ENTRIES: usize = 99;
 pub const MAX_MESSAGES: usize = 500;
 
 /// The system's general properties.
-pub const SHAPE: Shape =
-    Shape { stores_data: true, masters: Masters::One, decider: Decider::Members, has_balancers: false };
+pub const SHAPE: Shape = Shape {
+    stores_data: true,
+    masters: Masters::One,
+    decider: Decider::Members,
+    has_balancers: false,
+    has_clients: false,
+};
 
 const ELECTION: Timer = Timer::Raft(raft::Timer::Election);
 const HEARTBEAT: Timer = Timer::Raft(raft::Timer::Heartbeat);
@@ -175,17 +181,37 @@ pub fn leader(world: &World<Ha>) -> Option<MachineId> {
     leaders.max_by_key(|(_, server)| server.term()).map(|(id, _)| id)
 }
 
-/// Returns a message's summary for the trace, with the numbers that other systems give the same kind of message.
-pub(in crate::ha) fn brief(Message { term, rpc }: &Message) -> Brief {
-    let (kind, number, encoded_detail) = match *rpc {
-        Rpc::RequestVote { last_log_index, .. } => (Kind::Canvass, last_log_index, 0),
-        Rpc::RequestVoteReply { vote_granted: true } => (Kind::VoteGranted, 0, 0),
-        Rpc::RequestVoteReply { vote_granted: false } => (Kind::VoteRefused, 0, 0),
-        Rpc::AppendEntries { prev_log_index, ref entries, .. } => (Kind::Append, prev_log_index, entries.len() as u32),
-        Rpc::AppendEntriesReply { success: true, prev_log_index, entries } => {
-            (Kind::AppendReply, prev_log_index + entries, prev_log_index + entries)
+impl OwnMessage for Message {
+    /// It has the numbers that other systems give the same kind of message.
+    fn brief(&self) -> Brief {
+        let Self { term, rpc } = self;
+        let (kind, number, encoded_detail) = match *rpc {
+            Rpc::RequestVote { last_log_index, .. } => (Kind::Canvass, last_log_index, 0),
+            Rpc::RequestVoteReply { vote_granted: true } => (Kind::VoteGranted, 0, 0),
+            Rpc::RequestVoteReply { vote_granted: false } => (Kind::VoteRefused, 0, 0),
+            Rpc::AppendEntries { prev_log_index, ref entries, .. } => {
+                (Kind::Append, prev_log_index, entries.len() as u32)
+            }
+            Rpc::AppendEntriesReply { success: true, prev_log_index, entries } => {
+                (Kind::AppendReply, prev_log_index + entries, prev_log_index + entries)
+            }
+            Rpc::AppendEntriesReply { success: false, prev_log_index, .. } => (Kind::AppendRefused, prev_log_index, 0),
+        };
+        Brief { kind, is_probe: false, epoch: *term, number, encoded_detail, lane: 0 }
+    }
+
+    fn topic(&self) -> Purpose {
+        match self.rpc {
+            Rpc::RequestVote { .. } => says(Topic::Vote),
+            Rpc::RequestVoteReply { .. } => answers(Topic::Vote),
+            Rpc::AppendEntries { .. } => says(Topic::Copy),
+            Rpc::AppendEntriesReply { success, .. } => answers(if success { Topic::Copy } else { Topic::Rejection }),
         }
-        Rpc::AppendEntriesReply { success: false, prev_log_index, .. } => (Kind::AppendRefused, prev_log_index, 0),
-    };
-    Brief { kind, is_probe: false, epoch: *term, number, encoded_detail, lane: 0 }
+    }
+}
+
+impl OwnNote for Note {
+    fn is_key(&self) -> bool {
+        Self::is_key(self)
+    }
 }

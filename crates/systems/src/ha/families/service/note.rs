@@ -5,7 +5,9 @@ use serde::Serialize;
 
 use super::tier::Hop;
 use crate::ha::config::Config;
+use crate::ha::decision::{Decision as D, VipReason};
 use crate::ha::entry::RequestId;
+use crate::ha::families::OwnNote;
 use crate::ha::ingress::VrrpState;
 use crate::ha::protection::BreakerState;
 use crate::ha::system::Ha;
@@ -204,5 +206,32 @@ impl Reporter {
         if self.is_on && !id.is_probe {
             out.note(crate::ha::note::Note::Service(note));
         }
+    }
+}
+
+impl OwnNote for Note {
+    fn is_key(&self) -> bool {
+        self.is_key_event()
+    }
+
+    fn decision(&self) -> Option<D> {
+        use Note as N;
+        Some(match *self {
+            N::Vrrp { state: VrrpState::Master, .. } => D::TakesVip(VipReason::Silence),
+            N::Vrrp { state: VrrpState::Backup | VrrpState::Fault, .. } => D::LeavesVip,
+            N::UsesFront { to } => D::Routes { to },
+            N::Rejected { why, .. } => D::RejectsCall(why),
+            N::Breaker { state: BreakerState::Open, failed, calls, .. } => D::OpensBreaker { failed, calls },
+            N::ReadOnly { on: true } => D::BecomesReadOnly,
+            N::CacheEjected { node, on: true } => D::EjectsCache { node },
+            N::Called { .. }
+            | N::FellBack { .. }
+            | N::Breaker { .. }
+            | N::ReadOnly { on: false }
+            | N::CacheEjected { on: false, .. }
+            | N::CacheWarm { .. }
+            | N::Program { .. }
+            | N::OutOfMemory => return None,
+        })
     }
 }

@@ -14,8 +14,8 @@ pub use election::refusal;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::note::Note;
 
-use crate::inspector::log::{agent, ensemble, registry, sentinel};
-use crate::stage::{pool, tiers};
+use crate::inspector::log::{agent, ensemble, sentinel};
+use crate::stage::pool;
 use crate::{Lang, Names, Terminology};
 
 /// Returns the log message for a note that `machine` wrote, in one or two sentences.
@@ -107,14 +107,9 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
         Note::Produced { version, .. } => crate::inspector::log::product_rules::produced(lang, version.is_some()),
         Note::Agent(note) => agent::note(lang, actor, note),
         Note::Script(note) => crate::stage::script::note(lang, actor, note),
-        Note::PaperRaft(note) => crate::stage::paper_raft::note(lang, actor, note, names),
-        Note::Kubernetes(note) => crate::stage::kubernetes::note(lang, actor, note, names),
-        Note::Service(note) => tiers::note(lang, actor, note, names),
-        Note::Registry(note) => registry::note(lang, actor, &note, names),
+        ha_lab_systems::own_note!() => crate::families::note(lang, machine, note, names),
         Note::Sentinel(note) => sentinel::note(lang, actor, note, names),
-        Note::Repeated { .. } | Note::Outside | Note::Raft(_) | Note::Zab(_) => {
-            ensemble::own_note(lang, machine, note, names)
-        }
+        Note::Repeated { .. } | Note::Outside => ensemble::own_note(lang, machine, note, names),
         Note::Ejected { .. }
         | Note::Reinstated { .. }
         | Note::Draining { .. }

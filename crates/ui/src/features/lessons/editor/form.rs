@@ -307,16 +307,16 @@ fn part_buttons(lab: &Lab, index: usize, step: &Step, link: &Link<Msg>) -> Html 
             { button("asks", step.question.is_some(), !has_task, [w.ask, w.no_question], edit(Edit::Asks(index))) }
             { button("task", has_task, task_editor::has_room(step), [t.add, t.remove],
                 Msg::Draft(DraftMsg::Task(index, TaskEdit::Toggle))) }
-            { button("challenge", step.challenge.is_some(), !has_task && !step.is_text_only && has_service(step),
+            { button("challenge", step.challenge.is_some(), !has_task && !step.is_text_only && has_clients(step),
                 [w.add_challenge, w.drop_challenge], edit(Edit::Challenge(index, ChallengeEdit::Toggle))) }
         </p>
-        if task_editor::has_room(step) && !has_task && has_service(step) { <p class="fine">{ i18n::task_or_challenge(lab.lang()) }</p> }
+        if task_editor::has_room(step) && !has_task && has_clients(step) { <p class="fine">{ i18n::task_or_challenge(lab.lang()) }</p> }
     </> }
 }
 
 /// Whether a step's run has clients, which a challenge and a prediction need.
-fn has_service(step: &Step) -> bool {
-    step.snapshot.session.scenario.paper_raft().is_none()
+fn has_clients(step: &Step) -> bool {
+    step.snapshot.session.scenario.shape().has_clients
 }
 
 /// Renders the fields of a step's question.
@@ -365,13 +365,13 @@ fn question_fields(lab: &Lab, editor: &Editor, index: usize, question: &Question
 fn kind_selector(lab: &Lab, draft: &Draft, index: usize, question: &Question, link: &Link<Msg>) -> Html {
     let f = lab.lang().forecast();
     let of = question.forecast.as_ref().map(|forecast| forecast.of);
-    let has_service = has_service(&draft.lesson.steps[index]);
-    let has_one_master = has_service && !task_editor::masters(&draft.lesson.steps[index]).is_empty();
+    let has_clients = has_clients(&draft.lesson.steps[index]);
+    let has_one_master = has_clients && !task_editor::masters(&draft.lesson.steps[index]).is_empty();
     let all = [
         (None, f.by_choice, true),
         (Some(ForecastKind::Master), f.by_master, has_one_master),
         (Some(ForecastKind::MasterOrNobody), f.by_master_or_nobody, has_one_master),
-        (Some(ForecastKind::Availability), f.by_drawing, has_service),
+        (Some(ForecastKind::Availability), f.by_drawing, has_clients),
     ];
     let offered = all.into_iter().filter(|(kind, _, fits)| *fits || *kind == of);
     let (kinds, names): (Vec<_>, Vec<_>) = offered.map(|(kind, name, _)| (kind, name)).unzip();

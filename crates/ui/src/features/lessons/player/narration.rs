@@ -24,8 +24,8 @@ pub fn view(lab: &Lab, playback: &Playback) -> Option<Html> {
     if !(replaces_text(lab, playback) || is_free_play) || lab.shows_all_controls() && !lab.env().mode.is_projected() {
         return None;
     }
-    // The stage of the paper's Raft has its own.
-    if !lab.has_service() {
+    // Such a stage has its own.
+    if lab.has_own_stage() {
         return None;
     }
     let runs = std::iter::once(lab).chain(lab.twin().map(|twin| &twin.lab));

@@ -95,7 +95,7 @@ impl LessonPlayer {
 }
 
 fn has_footer(lab: &Lab, step: &Step) -> bool {
-    lab.has_service() && (lab.shows_all_controls() || step.panels().contains(&Panel::Timeline))
+    lab.has_clients() && (lab.shows_all_controls() || step.panels().contains(&Panel::Timeline))
 }
 
 /// Whether the cards have no buttons. Without playback controls, an action would have no visible effect.
@@ -211,7 +211,7 @@ pub fn main_view(lab: &Lab, panels: &[Panel], effects: &Callback<Effect>, slots:
                 aria-label={panel_name(lab.lang(), Panel::Calculator)}>{ calculator }{ notice(lab, effects) }</main>
         };
     }
-    if !lab.has_service() || lab.shows_all_controls() || lab.twin().is_some() || lab.main_view() == MainView::Spacetime
+    if !lab.has_clients() || lab.shows_all_controls() || lab.twin().is_some() || lab.main_view() == MainView::Spacetime
     {
         return slots.top(Slot::Main).unwrap_or_default();
     }

@@ -5,7 +5,6 @@ use ha_lab_engine::scenario::Action;
 use ha_lab_text::action_among;
 use ha_lab_text::lesson::task::{actions_used, so_far, texts};
 use ha_lab_text::lesson::{claimed_in, found_in};
-use ha_lab_text::stage::paper_raft::board;
 use ha_lab_view::lesson::{Playback, TurnAttempt, either};
 use yew::{Html, html};
 
@@ -73,7 +72,7 @@ pub fn view(lab: &Lab, playback: &Playback, task: &LessonTask, link: &Link<Msg>)
     let button =
         |test_id: &str, text, msg| Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(link, msg);
     let mut off_stage = task.actions_off_stage();
-    off_stage.retain(|action| lab.has_service() && !(action.is_operation() && lab.can_write() && lab.shows_logs()));
+    off_stage.retain(|action| !lab.has_own_stage() && !(action.is_operation() && lab.can_write() && lab.shows_logs()));
     let action_button = |(index, action): (usize, &Action)| {
         let text = &action_among(lang, action, lab.names());
         Button { test_id: format!("task-action-{index}"), text, ..Button::default() }
@@ -82,8 +81,8 @@ pub fn view(lab: &Lab, playback: &Playback, task: &LessonTask, link: &Link<Msg>)
     let result = match state {
         _ if is_met => html! { <><b>{ w.goal_met }</b>{ paragraphs(lab, &task.why) }</> },
         TaskState::Missed => html! { <><b>{ w.goal_missed }</b>if Some(used) > task.actions { { t.too_many } }</> },
-        _ if scenario.is_by_hand() && lab.player().next_step().is_some() => board::texts(lang).solution_steps.into(),
-        _ if scenario.is_by_hand() => board::texts(lang).task_how.into(),
+        _ if scenario.is_by_hand() && lab.player().next_step().is_some() => lang.by_hand().solution_steps.into(),
+        _ if scenario.is_by_hand() => lang.by_hand().task_how.into(),
         TaskState::Waiting => t.how.into(),
         _ if task.actions == Some(used) => t.watching.into(),
         _ => t.running.into(),

@@ -108,7 +108,7 @@ fn caption(lab: &Lab, playback: Option<&Playback>) -> Html {
             let caption = narration::view(lab, playback).filter(|_| narration::replaces_text(lab, playback));
             html! { <div class={caption.is_some().then_some("h-narrated")}><div data-testid="lesson-text">{ text }</div>{ caption }</div> }
         }
-        _ if !lab.has_service() => html! {},
+        _ if !lab.has_clients() => html! {},
         _ => {
             let caption = lab.narration().caption.text(lab.lang(), lab.names());
             html! { <p class="h-caption" data-testid="hall-tale">{ unbroken(&caption) }</p> }

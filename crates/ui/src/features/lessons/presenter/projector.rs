@@ -50,7 +50,7 @@ impl Presenter {
         (projection.step, projection.selected) = (player.step_index(), lab.selected().index());
         (projection.is_diagram, projection.outage) = (lab.main_view() == MainView::Spacetime, lab.outage());
         (projection.event, projection.shows_causes) = (lab.highlight().event, lab.highlight().expanded);
-        projection.raft = lab.raft_view();
+        projection.own_stage = lab.own_stage_view();
         if projection != *sent {
             self.projector.projection = projection;
             self.send_projection();
@@ -76,7 +76,7 @@ impl Presenter {
                 lab.select_on_stage(MachineId::from_index(projection.selected));
             }
             lab.set_main_view(if projection.is_diagram { MainView::Spacetime } else { MainView::Stage });
-            lab.set_raft_view(projection.raft);
+            lab.set_own_stage_view(projection.own_stage);
             let Projection { event, shows_causes: why, outage, .. } = projection;
             if (event, outage) != (lab.highlight().event, lab.outage()) {
                 lab.set_highlight(None);

@@ -5,7 +5,7 @@ use ha_lab_engine::scenario::Action;
 use ha_lab_sim::{MachineId, Status};
 use ha_lab_systems::ha::kubernetes::{Cluster, ClusterNode, Pod, Release, Timer, inspect};
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_text::stage::kubernetes as say;
+use ha_lab_text::families::kubernetes as say;
 
 use super::Source;
 use super::pods::set_badge;

@@ -3,7 +3,7 @@
 use ha_lab_engine::explain::pod_serves;
 use ha_lab_sim::Status;
 use ha_lab_systems::ha::kubernetes::{Cluster, Container, ContainerState, Pod, ProbeKind, Timer, inspect};
-use ha_lab_text::stage::kubernetes as say;
+use ha_lab_text::families::kubernetes as say;
 
 use super::Source;
 use crate::export::figure::TextStyle;

@@ -131,7 +131,7 @@ impl Source<'_> {
             {
                 let used = balancer.backends().iter().filter(|backend| backend.is_in()).count();
                 return state(
-                    ha_lab_text::stage::kubernetes::endpoints(lang, used),
+                    ha_lab_text::families::kubernetes::endpoints(lang, used),
                     if used == 0 { Tone::Warn } else { Tone::Standby },
                 );
             }

@@ -26,5 +26,10 @@ pub use service::{Applied, Cmd, Ensemble, LoggedCommand, State};
 use crate::ha::shape::{Decider, Masters, Shape};
 
 /// The shape of an ensemble that holds the client data itself.
-pub const ENSEMBLE: Shape =
-    Shape { stores_data: true, masters: Masters::One, decider: Decider::Members, has_balancers: false };
+pub const ENSEMBLE: Shape = Shape {
+    stores_data: true,
+    masters: Masters::One,
+    decider: Decider::Members,
+    has_balancers: false,
+    has_clients: true,
+};

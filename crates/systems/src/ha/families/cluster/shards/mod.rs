@@ -14,5 +14,10 @@ pub use worker::{Worker, provision};
 use crate::ha::shape::{Decider, Masters, Shape};
 
 /// The shape of a sharded cluster with a manager.
-pub const SHAPE: Shape =
-    Shape { stores_data: true, masters: Masters::EachShard, decider: Decider::Manager, has_balancers: true };
+pub const SHAPE: Shape = Shape {
+    stores_data: true,
+    masters: Masters::EachShard,
+    decider: Decider::Manager,
+    has_balancers: true,
+    has_clients: true,
+};

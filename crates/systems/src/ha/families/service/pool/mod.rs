@@ -38,5 +38,10 @@ pub use worker::Worker;
 use crate::ha::shape::{Decider, Masters, Shape};
 
 /// The shape of a pool.
-pub const SHAPE: Shape =
-    Shape { stores_data: false, masters: Masters::Nobody, decider: Decider::Nobody, has_balancers: true };
+pub const SHAPE: Shape = Shape {
+    stores_data: false,
+    masters: Masters::Nobody,
+    decider: Decider::Nobody,
+    has_balancers: true,
+    has_clients: true,
+};

@@ -2,7 +2,6 @@
 
 use ha_lab_engine::lesson::{Condition, LessonTask, Master, Step, TaskCheck, TaskEvent};
 use ha_lab_text::lesson::{claimed_in, figure, task_editor as i18n};
-use ha_lab_text::stage::paper_raft::board;
 use ha_lab_view::forms::number_input::NumberInput;
 use ha_lab_view::lesson::Field;
 use ha_lab_view::lesson::task_editor::{Comparison, TaskEdit, TaskGoal, masters, unused_goals};
@@ -51,8 +50,8 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
 
 fn name(lab: &Lab, step: &Step, goal: &Condition) -> &'static str {
     match goal {
-        Condition::Master(_) if step.snapshot.session.scenario.paper_raft().is_some() => {
-            board::texts(lab.lang()).leader
+        Condition::Master(_) if step.snapshot.session.scenario.conventions().has_own_names => {
+            lab.lang().by_hand().leader
         }
         Condition::Master(_) => lab.lang().texts().master,
         Condition::Within(metric, _) => figure(lab.lang(), *metric),

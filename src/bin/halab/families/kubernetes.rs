@@ -9,10 +9,10 @@ use ha_lab_systems::ha::{Ha, note};
 use ha_lab_text::Lang;
 use serde_json::{Value, json};
 
-use super::Report;
-use super::text::clock;
 use crate::language::{lang, pick, tr};
 use crate::output::row;
+use crate::report::Report;
+use crate::report::text::clock;
 
 /// How many events are kept for JSON, and how many are printed as text.
 const MAX_EVENTS: usize = 10_000;
@@ -42,7 +42,7 @@ impl Report<'_> {
         ha_lab_text::event(lang, &Event::Note { machine, lane: 0, note: note.into() }, self.names)
     }
 
-    pub(super) fn kubernetes_json(&self) -> Option<Value> {
+    pub fn kubernetes_json(&self) -> Option<Value> {
         let cluster = inspect::cluster(self.run.world())?;
         let event = |&(at, machine, note): &(SimTime, MachineId, Note)| {
             json!({
@@ -71,7 +71,7 @@ impl Report<'_> {
         }))
     }
 
-    pub(super) fn print_kubernetes(&self, out: &mut impl Write) -> io::Result<()> {
+    pub fn print_kubernetes(&self, out: &mut impl Write) -> io::Result<()> {
         let Some(cluster) = inspect::cluster(self.run.world()) else { return Ok(()) };
         writeln!(out)?;
         let is_routine = |note: &Note| {

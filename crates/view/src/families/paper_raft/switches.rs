@@ -1,6 +1,7 @@
 //! The stage's switches that change the scenario.
 
-use ha_lab_engine::scenario::{Network, SafetyRule, Scenario, Setup};
+use ha_lab_engine::families::paper_raft::SafetyRule;
+use ha_lab_engine::scenario::{Network, Scenario, Setup};
 
 /// Returns the scenario with a safety rule left out, or put back.
 pub fn toggle_rule(old: &Scenario, rule: SafetyRule) -> Scenario {

@@ -4,14 +4,17 @@ use ha_lab_typed::Path;
 use ha_lab_typed::yaml::{Content, Entry, Node};
 use serde_json::{Value, json};
 
-use super::compile::Compiler;
-use super::mistake::{MistakeKind, summary};
-use super::tier::{Nodes, options_path};
-use super::values::field_named;
-use crate::scenario::{Target, read_log};
+use super::{PaperRaft, read_log};
+use crate::scenario::yaml::compile::Compiler;
+use crate::scenario::yaml::machines::Directory;
+use crate::scenario::yaml::mistake::{MistakeKind, summary};
+use crate::scenario::yaml::tier::{Nodes, options_path};
+use crate::scenario::yaml::values::field_named;
+use crate::scenario::yaml::write::{Entries, Item, take_nodes};
+use crate::scenario::{NameOf, Scenario, Target};
 
 /// The name of the product, and of the system in JSON.
-pub(super) const RAFT: &str = "raft";
+const RAFT: &str = "raft";
 const OWN_KEYS: [&str; 6] = ["product", "type", "nodes", "servers", "logs", "without"];
 const DEFAULT_NAMES: [&str; 7] = ["S1", "S2", "S3", "S4", "S5", "S6", "S7"];
 
@@ -21,7 +24,7 @@ fn own<'a>(entries: &'a [Entry], names: &[&str]) -> Option<&'a Entry> {
 
 impl Compiler {
     /// Whether the value of `database` chooses the paper's Raft, or changes the one that the document has.
-    pub(super) fn means_paper_raft(&self, value: &Node) -> bool {
+    pub(in crate::families) fn means_paper_raft(&self, value: &Node) -> bool {
         let short = (value.text().is_some() && !Nodes::is_meant(value)).then_some(value);
         let named = own(value.entries().unwrap_or_default(), &["product", "type"]).map(|entry| &entry.value);
         match named.or(short) {
@@ -30,7 +33,7 @@ impl Compiler {
         }
     }
 
-    pub(super) fn paper_raft(&mut self, Entry { line, key, value, .. }: &Entry) -> Option<()> {
+    pub(in crate::families) fn paper_raft(&mut self, Entry { line, key, value, .. }: &Entry) -> Option<()> {
         let (path, entries) = (options_path(RAFT), value.entries().unwrap_or_default());
         let is_new = self.scenario().paper_raft().is_none();
         self.set(&path, json!({}));
@@ -75,7 +78,7 @@ impl Compiler {
         if is_new || !names.is_empty() {
             self.rename(key, &added);
         }
-        self.directory = super::machines::Directory::of(&self.scenario());
+        self.directory = Directory::of(&self.scenario());
     }
 
     /// Reads a mapping from the servers' names to their entries' terms.
@@ -103,4 +106,20 @@ impl Compiler {
 
 fn logs_usage(value: &Node) -> MistakeKind {
     MistakeKind::Usage { found: format!("logs: {}", summary(value)), example: "logs: {S1: 1 1 2, S2: 1 1}".to_owned() }
+}
+
+/// Writes the product, and the servers with their logs.
+pub(in crate::families) fn entries(scenario: &Scenario, raft: &PaperRaft, names: &mut &[NameOf]) -> Entries {
+    let terms = |log: &Vec<u32>| match log.iter().map(u32::to_string).collect::<Vec<_>>().join(" ") {
+        terms if terms.is_empty() => Item::List(Vec::new()),
+        terms => Item::Word(terms),
+    };
+    let (key, servers) = match take_nodes(names, raft.servers, Target::Node) {
+        Item::List(_) if raft.logs.len() == usize::from(raft.servers) => {
+            let logs = scenario.machines.names.iter().zip(&raft.logs);
+            ("logs", Item::Block(logs.map(|(named, log)| (named.name.clone(), terms(log))).collect()))
+        }
+        nodes => ("nodes", nodes),
+    };
+    vec![("product".to_owned(), Item::Word(RAFT.to_owned())), (key.to_owned(), servers)]
 }

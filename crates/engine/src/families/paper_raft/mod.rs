@@ -1,16 +1,26 @@
 //! The Raft of the paper: its servers, and what a scenario may have beside them.
 
+mod referee;
+mod steps;
+pub(super) mod yaml;
+
 use std::fmt;
 use std::sync::Arc;
 
+use ha_lab_sim::{Micros, WorldSpec};
 use ha_lab_systems::ha::config::SystemKind;
-use ha_lab_systems::ha::inspect::short_name;
-use ha_lab_systems::ha::paper_raft::{self, MAX_SERVERS, PaperRaft};
-use ha_lab_systems::ha::{Layout, Part, Shape};
+use ha_lab_systems::ha::paper_raft::{self, MAX_SERVERS};
+pub use ha_lab_systems::ha::paper_raft::{PaperRaft, SafetyRule};
+use ha_lab_systems::ha::{Ha, Layout, Shape};
 
-use super::{NodeOption, ProcessConfig, Redundancy, Setup, SingleNode, Surroundings, System, Theory};
+pub(super) use self::referee::RaftReferee;
+pub use self::steps::StepError;
 use crate::scenario::rules::Checker;
-use crate::scenario::{Action, Actual, Clients, Jvm, Machines, Network, Rule, Scenario, Target, to_value};
+use crate::scenario::systems::{NodeOption, ProcessConfig, Surroundings, System};
+use crate::scenario::{
+    Action, Actual, Clients, Conventions, Jvm, Latency, Machines, Network, Redundancy, Rule, Scenario, Setup,
+    SingleNode, Target, Theory, to_value,
+};
 
 /// A requirement of the paper's Raft. Its message is what was expected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,23 +73,10 @@ impl Scenario {
     pub fn paper_raft(&self) -> Option<&PaperRaft> {
         if let Setup::PaperRaft(options) = &self.system { Some(options) } else { None }
     }
-
-    /// Whether timers expire and messages arrive only when the user says so.
-    #[doc(hidden)]
-    pub fn is_by_hand(&self) -> bool {
-        self.paper_raft().is_some_and(|raft| raft.by_hand)
-    }
-
-    /// Returns the name of a server of the paper's Raft.
-    #[doc(hidden)]
-    pub fn server_name(&self, index: u8) -> String {
-        let named = self.machines.names.iter().find(|named| named.on == Target::Node(index));
-        named.map_or_else(|| short_name(Part::Data(index)), |named| named.name.clone())
-    }
 }
 
 /// Returns the requirement that an action breaks, in the paper's Raft with these options or in any other system.
-pub(in crate::scenario) fn broken_by(action: &Action, raft: Option<&PaperRaft>) -> Option<RaftRule> {
+pub(super) fn broken_by(action: &Action, raft: Option<&PaperRaft>) -> Option<RaftRule> {
     use Action as A;
     let by_hand = raft.is_some_and(|raft| raft.by_hand);
     match action {
@@ -155,6 +152,28 @@ impl System for PaperRaft {
 
     fn theory(&self) -> Theory<'_> {
         Theory::None
+    }
+
+    fn is_by_hand(&self) -> bool {
+        self.by_hand
+    }
+
+    fn adapt(&self, scenario: &Scenario, world: &mut WorldSpec<Ha>) {
+        for machine in &mut world.machines {
+            (machine.boot_us, machine.start_us, machine.sync_us) = (0, 0, 0);
+        }
+        // The default latency suits the default timeouts. With the paper's own, nobody would ever win.
+        if scenario.network.between_nodes == Latency::default() {
+            let usual_us = Self::default().election_lo_us;
+            let scaled = |us: Micros| us * self.election_lo_us.min(usual_us) / usual_us;
+            for link in &mut world.links {
+                (link.latency_lo_us, link.latency_hi_us) = (scaled(link.latency_lo_us), scaled(link.latency_hi_us));
+            }
+        }
+    }
+
+    fn conventions(&self) -> Conventions {
+        Conventions { has_own_names: true, has_exercise_words: true, own_keys: &["logs"], first_lesson_format: 8 }
     }
 }
 

@@ -1,14 +1,12 @@
-//! The steps of the paper's Raft, and the end of its run at the first violation.
+//! The steps of the paper's Raft.
 
-use ha_lab_sim::{Fault, MachineId, SimTime, Sink};
-use ha_lab_systems::event_loop;
+use ha_lab_sim::{Fault, MachineId};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::paper_raft::{MAX_ENTRIES, MAX_MESSAGES, Role};
 
-use super::{Action, ActionError, Run, Target};
-use crate::scenario::RaftRule;
-use crate::scenario::systems::paper_raft::broken_by;
+use super::RaftRule;
+use crate::scenario::{Action, ActionError, Run, Target};
 
 /// Why a step of the paper's Raft can't be done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -37,44 +35,19 @@ impl From<StepError> for ActionError {
 }
 
 impl Run {
-    /// Runs the world's events up to and including `until`.
-    pub(super) fn run_world_until(&mut self, until: SimTime, sink: &mut impl Sink<Ha>) {
-        while self.raft.is_some() && self.world.next_at().is_some_and(|at| at <= until) {
-            self.advance_world(sink);
-        }
-        event_loop::run_until(&mut self.world, until, &mut self.roles, sink);
-    }
-
-    /// Runs the world's next event. Returns false if there is none.
-    pub(super) fn advance_world(&mut self, sink: &mut impl Sink<Ha>) -> bool {
-        let has_advanced = event_loop::advance(&mut self.world, &mut self.roles, sink);
-        if let Some(watch) = &mut self.raft {
-            watch.observe(&self.world);
-            if self.raft_violation().is_some() {
-                self.world.halt();
-            }
-        }
-        has_advanced
-    }
-
     /// Returns the fault for an action that is special to the paper's Raft, or `None` if the action works as in any system.
     pub(super) fn raft_step(&self, action: &Action) -> Result<Option<Fault<Ha>>, ActionError> {
-        let raft = self.world.config().paper_raft();
-        if let Some(rule) = broken_by(action, raft.map(|raft| &**raft)) {
-            return Err(StepError::Unsupported(rule).into());
-        }
-        let Some(raft) = raft else { return Ok(None) };
         if self.raft_violation().is_some() {
             return Err(StepError::Ended.into());
         }
         let sends = action.is_operation() || matches!(action, Action::FireTimer { .. } | Action::Duplicate { .. });
-        if sends && raft.by_hand && self.world.datagrams().count() >= MAX_MESSAGES {
+        if sends && self.world().config().is_by_hand() && self.world().datagrams().count() >= MAX_MESSAGES {
             return Err(StepError::TooManyMessages(MAX_MESSAGES).into());
         }
         Ok(Some(match *action {
             Action::Deliver { from, to, position } | Action::Duplicate { from, to, position } => {
                 let (from, to) = (self.resolve(from)?, self.resolve(to)?);
-                self.world.drop_fault(from, to, position.into()).ok_or(ActionError::NoMessage)?;
+                self.world().drop_fault(from, to, position.into()).ok_or(ActionError::NoMessage)?;
                 match action {
                     Action::Deliver { .. } => Fault::Deliver { from, to, position },
                     _ => Fault::Duplicate { from, to, position },
@@ -92,7 +65,7 @@ impl Run {
 
     fn leader_with_room(&self, on: Target) -> Result<MachineId, ActionError> {
         let machine = self.running(on, self.resolve(on)?)?;
-        let server = self.world.machine(machine).process().and_then(|process| process.paper_server());
+        let server = self.world().machine(machine).process().and_then(|process| process.paper_server());
         match server.filter(|server| matches!(server.role, Role::Leader { .. })) {
             None => Err(StepError::NotLeader(on).into()),
             Some(leader) if leader.persistent.log.len() >= MAX_ENTRIES => Err(StepError::LogFull(MAX_ENTRIES).into()),

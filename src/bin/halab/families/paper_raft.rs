@@ -7,14 +7,14 @@ use ha_lab_sim::{Event, MachineId, Output, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::paper_raft::{Message, Violation, note_of, server};
 use ha_lab_text as i18n;
-use ha_lab_text::stage::paper_raft::{board, violation};
-use ha_lab_view::stage::paper_raft::{Board, Bodies, State, sentence, state, step_name};
+use ha_lab_text::families::paper_raft::{board, violation};
+use ha_lab_view::families::paper_raft::{Board, Bodies, State, sentence, state, step_name};
 use serde_json::{Value, json};
 
-use super::Report;
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
 use crate::output::{left, row, widest};
+use crate::report::Report;
 
 /// The most notes that are printed.
 const MAX_NOTES: usize = 1_000;
@@ -66,7 +66,7 @@ impl Report<'_> {
     }
 
     /// Returns the field `raft`, which has the scenario's own names.
-    pub(super) fn raft_json(&self) -> Option<Value> {
+    pub fn raft_json(&self) -> Option<Value> {
         self.scenario.paper_raft()?;
         let (world, names) = (self.run.world(), i18n::Names::in_scenario(self.scenario, self.run.world().config()));
         let name = |index: u8| names.identifier(MachineId::from_index(index.into()));
@@ -85,7 +85,7 @@ impl Report<'_> {
         Some(json!({ "violation": violation, "servers": servers.collect::<Vec<_>>() }))
     }
 
-    pub(super) fn print_raft(&self, out: &mut impl Write) -> io::Result<()> {
+    pub fn print_raft(&self, out: &mut impl Write) -> io::Result<()> {
         let RaftNotes { events, more, .. } = self.raft_notes;
         let mut steps = self.applied.iter().peekable();
         let print_step = |out: &mut _, step: &AppliedAction| {

@@ -1,8 +1,11 @@
 //! The stage of the paper's Raft: a row for each server, and the messages in flight.
 
 mod bodies;
+pub(super) mod figure;
 mod logs_form;
 mod narration;
+pub(super) mod sequence;
+pub(super) mod size;
 mod switches;
 
 use ha_lab_engine::player::Player;
@@ -11,25 +14,13 @@ use ha_lab_sim::{MachineId, Status, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::Message as AnyMessage;
 use ha_lab_systems::ha::paper_raft::{Message, Role, Rpc, Server, Violation, server};
-use ha_lab_text::stage::paper_raft::board::{self as say, texts};
+use ha_lab_text::families::paper_raft::board::{self as say, texts};
 use ha_lab_text::{Lang, Names};
-use serde::{Deserialize, Serialize};
 
 pub use self::bodies::Bodies;
 pub use self::logs_form::LogsForm;
 pub use self::narration::{Narration, sentence, step_name};
 pub use self::switches::{toggle_by_hand, toggle_rule};
-
-/// What the user has opened on the stage.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RaftView {
-    /// The ID of the message whose comparison is shown.
-    pub message: Option<u64>,
-    /// Whether the user has switched the sequence figure on or off.
-    pub toggles_sequence: bool,
-    /// Whether the safety rules are listed.
-    pub shows_rules: bool,
-}
 
 /// The fewest columns of the logs.
 const MIN_COLUMNS: u32 = 6;

@@ -9,11 +9,11 @@ use ha_lab_engine::sequence::{LaneState, Options, Stamp};
 use ha_lab_sim::{Event, Fault, MachineId, Output, SimTime, Sink, Status};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::paper_raft::{Message, Note, Rpc, note_of};
-use ha_lab_text::stage::paper_raft::board::{self as say, texts};
+use ha_lab_text::families::paper_raft::board::{self as say, texts};
 use ha_lab_text::{Lang, Names};
 
-use super::{Figure, Mark, Row};
-use crate::stage::paper_raft::{Bodies, Narration, sentence};
+use super::{Bodies, Narration, sentence};
+use crate::sequence::{Figure, Mark, Row};
 
 /// How far back a run that plays by itself is replayed.
 const HISTORY_US: u64 = 120_000_000;
@@ -171,7 +171,7 @@ fn lane_state(status: Status) -> LaneState {
 
 impl Figure {
     /// Returns the figure of a run of the paper's Raft up to its playhead, or `None` if nothing has happened.
-    pub fn of_paper_raft(player: &Player, options: &Options, lang: Lang) -> Option<Self> {
+    pub(in crate::families) fn of_paper_raft(player: &Player, options: &Options, lang: Lang) -> Option<Self> {
         let start =
             player.now().us().saturating_sub(if player.scenario().is_by_hand() { u64::MAX } else { HISTORY_US });
         let (mut replay, mut recorder) = (player.replay(SimTime::from_us(start)), Recorder::default());

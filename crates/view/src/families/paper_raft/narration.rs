@@ -6,8 +6,8 @@ use ha_lab_sim::{Event, Fault, MachineId};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::Message as AnyMessage;
 use ha_lab_systems::ha::paper_raft::{Message, Note, Role, Rpc, note_of};
-use ha_lab_text::stage::paper_raft::board::{self as say, texts};
-use ha_lab_text::stage::paper_raft::violation;
+use ha_lab_text::families::paper_raft::board::{self as say, texts};
+use ha_lab_text::families::paper_raft::violation;
 use ha_lab_text::{Lang, Names, action_among, event, unable_among};
 
 /// The most sentences in the list.

@@ -2,7 +2,7 @@
 
 pub mod board;
 
-use ha_lab_engine::scenario::{RaftRule, StepError};
+use ha_lab_engine::families::{RaftRule, StepError};
 use ha_lab_systems::ha::paper_raft::{EntryCommand, Id, Mismatch, Note, Refusal, Violation};
 
 use crate::{Lang, Names};

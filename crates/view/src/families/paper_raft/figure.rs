@@ -2,12 +2,12 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_text::Names;
-use ha_lab_text::stage::paper_raft::board::texts;
+use ha_lab_text::families::paper_raft::board::texts;
 
-use super::svg::{Paint, Svg};
-use super::{FigureOptions, TextStyle};
+use super::{Board, Cell, Narration, State, TERM_COLOURS};
 use crate::drawing::geometry::{Point, Rect};
-use crate::stage::paper_raft::{Board, Cell, Narration, State, TERM_COLOURS};
+use crate::export::figure::svg::{Paint, Svg};
+use crate::export::figure::{FigureOptions, TextStyle};
 
 const MARGIN: f64 = 18.0;
 const HEADLINE_HEIGHT: f64 = 62.0;
@@ -20,7 +20,7 @@ const MIN_WIDTH: f64 = 720.0;
 const COLOURS: [&str; TERM_COLOURS as usize] = ["--p1", "--p2", "--p3", "--p4", "--p5", "--p6"];
 
 /// Draws the logs at the playhead, below the sentence about the last step.
-pub(super) fn logs(player: &Player, options: &FigureOptions) -> String {
+pub(crate) fn logs(player: &Player, options: &FigureOptions) -> String {
     let (names, lang) = (Names::of_player(player), options.lang);
     let (Board { rows, columns, .. }, t) = (Board::of(player, &names, lang), texts(lang));
     let narration = Narration::of(player, &names, lang);

@@ -1,6 +1,6 @@
 //! The labels on the stage of the paper's Raft. The names of RPCs and their fields are the paper's in both languages.
 
-use ha_lab_engine::scenario::SafetyRule;
+use ha_lab_engine::families::paper_raft::SafetyRule;
 use ha_lab_systems::ha::paper_raft::{EntryCommand, Message, Rpc};
 
 use crate::texts::texts;
@@ -55,8 +55,6 @@ texts! {
     healed: "The network is healed.", "网络已恢复。";
     partitioned: "The network is split. A message between two sides is lost when it arrives.", "网络已分区。跨越分区的消息会在到达时丢失。";
     none_to_deliver: "No message was in flight.", "没有在途的消息。";
-    task_how: "Use the buttons of the servers and the messages. The lab checks the goal after each step.", "使用服务器和消息上的按钮。每走一步，实验室都会检查目标。";
-    solution_steps: "Select Next step below the servers to go through the steps.", "点服务器下方的“下一步”，逐步查看。";
     sequence: "Sequence diagram", "时序图";
     no_sequence: "Nothing has happened yet.", "还没有发生任何事。";
     earlier_rows: "Earlier rows are left out.", "更早的行已省略。";

@@ -1,8 +1,9 @@
 //! The form in which you type the servers' logs.
 
-use ha_lab_engine::scenario::{NameOf, Scenario, Setup, Target, read_log};
+use ha_lab_engine::families::paper_raft::read_log;
+use ha_lab_engine::scenario::{NameOf, Scenario, Setup, Target};
 use ha_lab_systems::ha::paper_raft::MAX_SERVERS;
-use ha_lab_text::stage::paper_raft::board::{self as say, texts};
+use ha_lab_text::families::paper_raft::board::{self as say, texts};
 use ha_lab_text::{Lang, Names, expected};
 
 /// The fewest servers.

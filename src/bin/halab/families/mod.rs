@@ -1,0 +1,17 @@
+//! The list of the families of systems that add to the report of a run.
+
+mod kubernetes;
+mod paper_raft;
+
+use std::io::{self, Write};
+
+pub use self::kubernetes::ClusterEvents;
+pub use self::paper_raft::RaftNotes;
+use crate::report::Report;
+
+impl Report<'_> {
+    /// Prints the whole report, if the system has one of its own.
+    pub fn print_own(&self, out: &mut impl Write) -> Option<io::Result<()>> {
+        self.scenario.paper_raft().map(|_| self.print_raft(out))
+    }
+}

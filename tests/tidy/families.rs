@@ -1,0 +1,47 @@
+//! Keeps a family's name inside its own folders and the lists.
+
+use crate::assert_none;
+use crate::source::{code, files, relative};
+
+/// The families that are checked: the name of the folder, and that of the variants.
+const FAMILIES: [(&str, &str); 1] = [("paper_raft", "PaperRaft")];
+
+/// The files that list the families, besides each crate's `families/mod.rs`.
+const LISTS: [&str; 6] = [
+    "crates/systems/src/ha/mod.rs",
+    "crates/systems/src/ha/vocabulary/message.rs",
+    "crates/systems/src/ha/vocabulary/note.rs",
+    "crates/systems/src/ha/parts/durable.rs",
+    "crates/engine/src/scenario/systems/mod.rs",
+    "crates/ui/src/features/mod.rs",
+];
+
+fn violations(path: &str, code: &str) -> Vec<String> {
+    let is_test = path.contains("/tests") || path.ends_with("tests.rs");
+    if is_test || path.ends_with("/families/mod.rs") || LISTS.contains(&path) {
+        return Vec::new();
+    }
+    let mut found = Vec::new();
+    for (folder, variant) in FAMILIES {
+        if path.trim_end_matches(".rs").split('/').all(|segment| segment != folder) {
+            let lines = (1..).zip(code.lines()).filter(|(_, line)| line.contains(folder) || line.contains(variant));
+            found.extend(
+                lines.map(|(line, _)| format!("{path}:{line}: names {folder}: ask what the system can do instead")),
+            );
+        }
+    }
+    found
+}
+
+#[test]
+fn a_family_is_named_only_in_its_folders_and_the_lists() {
+    let sources = ["crates", "src"].into_iter().flat_map(|folder| files(folder, &["rs"]));
+    assert_none(&sources.flat_map(|file| violations(&relative(&file), &code(&file))).collect::<Vec<_>>());
+}
+
+#[test]
+fn a_question_in_shared_code_is_found() {
+    let question = "if scenario.paper_raft().is_some() {}";
+    assert_eq!(violations("crates/view/src/stage/picture.rs", question).len(), 1);
+    assert!(violations("crates/view/src/families/paper_raft/mod.rs", question).is_empty());
+}
