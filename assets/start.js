@@ -212,6 +212,7 @@
     const script = new URL(meta('app'), document.baseURI).href;
     if (meta('modules')) {
       if (isSmallFrame) preload(script, 'embed');
+      else if (query.has('lesson')) preload(script, 'lessons');
       namesOtherFamily().then((isNamed) => isNamed && preload(script, 'families'), () => {});
     }
     // Browsers never repeat a failed import, so it waits until the script is in the cache.

@@ -15,7 +15,7 @@ use crate::{files, page, system, tools};
 const LIMIT: usize = 1_750_000;
 
 /// The split points in `crates/page/src/bin/app.rs`.
-const GROUPS: [&str; 7] = ["menus", "families", "embed", "tools", "pages", "code", "sequence"];
+const GROUPS: [&str; 8] = ["menus", "families", "embed", "lessons", "tools", "pages", "code", "sequence"];
 
 /// The WebAssembly features that rustc uses. With all features on, wasm-opt would emit code that browsers reject.
 const WASM_FEATURES: [&str; 6] =

@@ -28,6 +28,7 @@ mod split {
             Group::Menus => menus().await.ok(),
             Group::Families => families().await.ok(),
             Group::Embed => embed().await.ok(),
+            Group::Lessons => lessons().await.ok(),
             Group::Tools => tools().await.ok(),
             Group::Pages => pages().await.ok(),
             Group::Code => code().await.ok(),
@@ -48,6 +49,11 @@ mod split {
     #[wasm_split(embed, fallible)]
     fn embed() -> Result<Features, SplitLoaderError> {
         Ok(Features::EMBED)
+    }
+
+    #[wasm_split(lessons, fallible)]
+    fn lessons() -> Result<Features, SplitLoaderError> {
+        Ok(Features::LESSONS)
     }
 
     #[wasm_split(tools, fallible)]

@@ -26,6 +26,7 @@ pub fn linked(group: Group) -> Pin<Box<dyn Future<Output = Option<Features>>>> {
         Group::Menus => Features::MENUS,
         Group::Families => Features::FAMILIES,
         Group::Embed => Features::EMBED,
+        Group::Lessons => Features::LESSONS,
         Group::Tools => Features::TOOLS,
         Group::Pages => Features::PAGES,
         Group::Code => Features::CODE,

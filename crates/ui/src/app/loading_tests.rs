@@ -180,3 +180,41 @@ fn the_first_screen_has_its_quick_setting_before_the_menus() {
     reconnect(&mut page);
     assert_eq!(page.lab().player().scenario().config(0).nodes.detection.limit, SilenceLimit::Missed { heartbeats: 1 });
 }
+
+/// Opens an address on a connection that has delivered only the lesson player.
+fn with_player(address: &str) -> Headless {
+    IS_ONLINE.set(false);
+    Headless::open_with(address, |group| {
+        if IS_ONLINE.get() || group == Group::Lessons { linked(group) } else { Box::pin(async { None }) }
+    })
+}
+
+#[test]
+fn the_course_starts_with_the_player_alone() {
+    let mut page = with_player("?lang=en&lesson=1-availability");
+    page.assert_says("lesson-text", "One server, A, handles every request.");
+    assert!(!page.has("loading"));
+    page.click("lesson-next");
+    page.wait_for("lesson-text", "A ran for 10 seconds");
+}
+
+#[test]
+fn every_chapter_plays_or_waits_for_the_tools_and_then_goes_on() {
+    for chapter in ha_lab_view::lesson::chapters() {
+        std::thread::spawn(|| {
+            let mut page = with_player(&format!("?lang=en&lesson={}", chapter.name));
+            for _ in 0..8 {
+                if page.lab().awaits_tools() {
+                    break;
+                }
+                page.press("PageDown");
+            }
+            assert_eq!(page.has("loading"), page.lab().awaits_tools(), "{}", chapter.name);
+            IS_ONLINE.set(true);
+            page.apply(Effect::RetryLoading);
+            page.wait_until("the lesson goes on", |page| page.has("lesson-text") && !page.lab().awaits_tools());
+        })
+        .join()
+        .unwrap();
+    }
+}

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::session;
 use crate::browser::{self, Store};
 use crate::core::{Dialog, Effect, Event, HistoryEntry, Lab, MainView, Menu, Page, request};
-use crate::features::{Group, LESSON_FIELDS, LESSON_KEYS, LEVEL_FIELD};
+use crate::features::{Group, LESSON_FIELDS, LESSON_KEYS, LEVEL_FIELD, is_chapter};
 
 /// Returns the group without which an effect can't be applied.
 pub fn of_effect(effect: &Effect, lab: &Lab) -> Option<Group> {
@@ -86,15 +86,17 @@ pub fn of_address(lab: &Lab) -> Vec<Group> {
     }
     let (hash, is_startup) = (browser::hash(), !lab.has_started());
     let has_field = |name| is_startup && browser::query(name).is_some();
+    let has_chapter = is_startup && browser::query("lesson").is_some_and(|name| is_chapter(&name));
     let has_lesson = hash.starts_with(LINK_PREFIX)
         || HistoryEntry::current().is_some_and(|entry| entry.has_course_map || !entry.lesson.is_empty())
-        || LESSON_FIELDS.into_iter().any(has_field)
+        || LESSON_FIELDS.into_iter().any(|name| has_field(name) && !(name == "lesson" && has_chapter))
         || is_startup && LESSON_KEYS.iter().any(|key| Store::Tab.get(key).is_some());
     let has_saved_twin = is_startup && session::twin().is_some();
     let needs = [
         (Group::Menus, lab.is_embedded() || is_startup && session::has_unlisted()),
         (Group::Families, !families::is_installed() && names_other_family(is_startup)),
         (Group::Embed, lab.is_embedded()),
+        (Group::Lessons, has_chapter),
         (Group::Tools, lab.is_embedded() || has_lesson || is_comparison_or_hand_in() || has_saved_twin),
         (Group::Pages, Page::from_hash(&hash) != Page::Lab || hash.is_empty() && has_field("drill")),
         (Group::Code, is_startup && of_run(lab) == Some(Group::Code) || hash.is_empty() && has_field(LEVEL_FIELD)),
@@ -116,7 +118,8 @@ pub fn of_view(lab: &Lab) -> Option<Group> {
         return lab.sequence_place().filter(|_| !lab.has_own_stage()).map(|_| Group::Sequence);
     }
     let is_shown = lab.has_started() && lab.page() == Page::Lab;
-    (is_shown && (lab.details() || lab.main_view() == MainView::Spacetime)).then_some(Group::Tools)
+    (is_shown && (lab.details() || lab.awaits_tools() || lab.main_view() == MainView::Spacetime))
+        .then_some(Group::Tools)
 }
 
 /// Returns the group without which the run can't play or be shown. A file, a typed text or an embedding page may bring

@@ -93,6 +93,8 @@ pub struct Lab {
     pub(super) notices: Notices,
     pub(super) loading: Option<Loading>,
     pub(super) loading_chapter: Option<Loading>,
+    /// Whether a lesson waits for the group of the tools.
+    pub(super) awaits_tools: bool,
     pub(super) has_started: bool,
     pub(super) awaits_families: bool,
 
@@ -202,6 +204,7 @@ impl Lab {
             notices: Notices::default(),
             loading: None,
             loading_chapter: None,
+            awaits_tools: false,
             has_started: false,
             awaits_families: false,
             dirty: true,

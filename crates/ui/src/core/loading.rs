@@ -20,6 +20,16 @@ impl Lab {
         self.loading_chapter = loading;
     }
 
+    /// Says whether a lesson can't go on without the group of the tools.
+    pub fn await_tools(&mut self, is_waiting: bool) {
+        self.awaits_tools = is_waiting;
+    }
+
+    /// Whether a lesson can't go on without the group of the tools.
+    pub fn awaits_tools(&self) -> bool {
+        self.awaits_tools
+    }
+
     /// Sets the wait for a group of features.
     pub fn show_loading(&mut self, loading: Option<Loading>) {
         self.dirty |= std::mem::replace(&mut self.loading, loading) != loading;

@@ -37,8 +37,11 @@ impl Registry {
         Self { features: LiteMap::new(), envelopes, effects }
     }
 
-    /// Registers and starts the feature at this position.
+    /// Registers and starts the feature at this position, unless another group has brought it.
     pub fn add<F: Feature>(&mut self, index: usize, lab: &Lab) {
+        if self.features.contains_key(&index) {
+            return;
+        }
         let messages = self.envelopes.reform(move |msg| Envelope::new::<F>(index, msg));
         let link = Link { messages, effects: self.effects.clone() };
         let mut feature = F::default();

@@ -47,7 +47,7 @@ use ha_lab_view::stage::reduced;
 
 pub use self::code::LEVEL_FIELD;
 pub use self::lessons::{
-    EDITING_KEY, QUERY_FIELDS as LESSON_FIELDS, TAB_KEYS as LESSON_KEYS, query_after_move as lesson_query,
+    EDITING_KEY, QUERY_FIELDS as LESSON_FIELDS, TAB_KEYS as LESSON_KEYS, is_chapter, query_after_move as lesson_query,
     record_request as record_lesson_request,
 };
 use crate::core::{Lab, Registry};
@@ -61,7 +61,9 @@ pub enum Group {
     Families,
     /// The frame and the API of an embedded lab.
     Embed,
-    /// The side panel's tabs, the dialogs and the course.
+    /// The lesson player, which shows a chapter's first steps before the tools have arrived.
+    Lessons,
+    /// The side panel's tabs, the dialogs and everything about lessons, including the player.
     Tools,
     /// The calculator, the drills and the import of configurations.
     Pages,
@@ -91,10 +93,21 @@ impl Features {
     pub const FAMILIES: Self = Self { installers: &[install_families], register: |_, _| {} };
     /// The code of [`Group::Embed`].
     pub const EMBED: Self = Self { installers: &[install_texts, reduced::later::install], register: register::<EMBED> };
+    /// The code of [`Group::Lessons`].
+    pub const LESSONS: Self = Self {
+        installers: &[crate::core::log::install, install_presets, reduced::later::install],
+        register: register::<LESSONS>,
+    };
     /// The code of [`Group::Tools`]. Its features run any system.
-    pub const TOOLS: Self = Self { installers: EVERYTHING, register: register::<TOOLS> };
+    pub const TOOLS: Self = Self {
+        installers: &[install_systems, lessons::install_tools],
+        register: |features, lab| {
+            register::<LESSONS>(features, lab);
+            register::<TOOLS>(features, lab);
+        },
+    };
     /// The code of [`Group::Pages`]. Its features run any system.
-    pub const PAGES: Self = Self { installers: EVERYTHING, register: register::<PAGES> };
+    pub const PAGES: Self = Self { installers: &[install_systems], register: register::<PAGES> };
     /// The code of [`Group::Code`].
     pub const CODE: Self = Self { installers: &[], register: register::<CODE> };
     /// The code of [`Group::Sequence`].
@@ -109,7 +122,12 @@ impl Features {
     }
 }
 
-const EVERYTHING: &[fn()] = &[install_texts, install_families, reduced::later::install];
+/// Installs what it takes to run and show any system.
+fn install_systems() {
+    install_texts();
+    install_families();
+    reduced::later::install();
+}
 
 fn install_texts() {
     crate::core::log::install();
@@ -138,6 +156,7 @@ const PAGES: u8 = 4;
 const CODE: u8 = 5;
 const SEQUENCE: u8 = 6;
 const MENUS: u8 = 7;
+const LESSONS: u8 = 8;
 
 /// Defines `register`, which registers one set. The set is a constant, so that no instance refers to another set's code.
 macro_rules! features {
@@ -200,7 +219,7 @@ features! {
     TOOLS: years::YearsDialog,
     TOOLS: weak_spots::WeakSpots,
     TOOLS: inspector::Inspector,
-    TOOLS: lessons::Lessons,
+    LESSONS: lessons::Lessons,
     TOOLS: why::Causes,
     TOOLS: why::AnswerPanel,
     TOOLS: explain::Explainer,

@@ -17,7 +17,7 @@ const CONNECTIONS: [(u32, u32); 2] = [(1_600, 150), (10_000, 40)];
 const VISITS: [(&str, &str, &str, u32); 3] = [
     ("a running lab", "", "[data-ready] [data-testid=availability]", 8),
     ("a link's run", "?scenario=crash&at=12s", "[data-testid^=node-][data-state=down]", 9),
-    ("the course", "?lesson=1-availability", ".l-page", 16),
+    ("the course", "?lesson=1-availability", ".l-page", 10),
 ];
 
 /// Records when the picture is painted, when `SELECTOR` appears, and the longest task, in milliseconds.

@@ -208,8 +208,12 @@ impl LessonPlayer {
     }
 }
 
-/// Fetches a lesson's file, and then sends [`Msg::Loaded`].
-pub fn fetch(address: String, start: Start, link: &Link<Msg>) {
+ha_lab_systems::on_demand! {
+    /// Fetches a lesson's file, and then sends [`Msg::Loaded`]. The tables of the encodings arrive after the player.
+    pub fn fetch(address: String, start: Start, link: &Link<Msg>) = fetch_and_decode;
+}
+
+fn fetch_and_decode(address: String, start: Start, link: &Link<Msg>) {
     let link = link.clone();
     yew::platform::spawn_local(async move {
         let name = address.clone();

@@ -1,6 +1,8 @@
 //! Fetching the chapters of the course and the famous outages on demand.
 
-use ha_lab_engine::lesson::{Importance, Lesson};
+use std::rc::Rc;
+
+use ha_lab_engine::lesson::{Importance, Lesson, Step};
 use ha_lab_view::lesson::{Chapter, Playback, Progress, chapters};
 
 use super::{LessonPlayer, Msg, playback};
@@ -18,13 +20,31 @@ pub enum Start {
     Restored(Progress),
 }
 
+impl Start {
+    fn index_in(&self, steps: &[Step]) -> usize {
+        match self {
+            Self::Step(step) => *step,
+            Self::Core => steps.iter().position(|step| step.importance == Importance::Core).unwrap_or(0),
+            Self::Restored(progress) => progress.step,
+        }
+    }
+}
+
 /// The result of fetching a chapter.
 #[derive(Clone)]
 pub struct Fetched {
     chapter: &'static Chapter,
     start: Start,
-    /// The English and the Chinese text, or `None` if either request failed.
-    texts: Option<(String, String)>,
+    /// The lesson, or `None` if a request failed.
+    lesson: Option<Rc<Lesson>>,
+}
+
+impl Fetched {
+    /// Returns the step at which the chapter opens.
+    pub(super) fn first_step(&self) -> Option<&Step> {
+        let steps = &self.lesson.as_ref()?.steps;
+        steps.get(self.start.index_in(steps)).or(steps.last())
+    }
 }
 
 /// Returns the chapter with this name.
@@ -36,9 +56,11 @@ pub fn find(name: &str) -> Option<&'static Chapter> {
 pub fn fetch(chapter: &'static Chapter, start: Start, link: &Link<Msg>) {
     link.emit(Msg::ChapterRequested);
     let link = link.clone();
-    let reply = move |texts| link.emit(Msg::ChapterFetched(Fetched { chapter, start: start.clone(), texts }));
+    let reply = move |lesson| link.emit(Msg::ChapterFetched(Fetched { chapter, start: start.clone(), lesson }));
     texts::load(chapter.en, move |en| match en {
-        Some(en) => texts::load(chapter.zh, move |zh| reply(zh.map(|zh| (en, zh)))),
+        Some(en) => {
+            texts::load(chapter.zh, move |zh| reply(zh.and_then(|zh| Lesson::from_prose(&en, &zh).ok()).map(Rc::new)))
+        }
         None => reply(None),
     });
 }
@@ -58,23 +80,19 @@ pub fn before_effect(state: &mut LessonPlayer, effect: &Effect, lab: &mut Lab, l
 }
 
 /// Opens a fetched chapter, or offers to try again.
-pub(super) fn on_fetched(state: &mut LessonPlayer, lab: &mut Lab, Fetched { chapter, start, texts }: Fetched) {
+pub(super) fn on_fetched(state: &mut LessonPlayer, lab: &mut Lab, Fetched { chapter, start, lesson }: Fetched) {
     lab.show_loading_chapter(None);
     if !state.end_wait() {
         return;
     }
     let name = Some(chapter.name.to_owned());
-    match (texts.and_then(|(en, zh)| Lesson::from_prose(&en, &zh).ok()), start) {
-        (Some(lesson), Start::Step(step)) => {
+    match (lesson.map(Rc::unwrap_or_clone), start) {
+        (Some(lesson), Start::Restored(progress)) => state.resume_at(lab, Playback::new(lesson, name), progress),
+        (Some(lesson), start) => {
             state.effects.push(Effect::CloseDialog);
+            let step = start.index_in(&lesson.steps);
             state.open(lab, lesson, name, step);
         }
-        (Some(lesson), Start::Core) => {
-            state.effects.push(Effect::CloseDialog);
-            let step = lesson.steps.iter().position(|step| step.importance == Importance::Core);
-            state.open(lab, lesson, name, step.unwrap_or(0));
-        }
-        (Some(lesson), Start::Restored(progress)) => state.resume_at(lab, Playback::new(lesson, name), progress),
         (None, start) => {
             if !matches!(start, Start::Restored(_)) {
                 // A reload tries again too.

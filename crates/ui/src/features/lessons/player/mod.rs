@@ -3,6 +3,7 @@
 //! The other parts of `lessons` use the player, and it uses none of them. They learn what it has done from its [`Change`]s.
 
 mod address;
+mod alone;
 mod answers;
 mod builtin;
 pub mod card;
@@ -37,6 +38,7 @@ use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::program::Answer;
 use ha_lab_view::lesson::{Chapter, ChoiceLabels, CourseProgress, PenInput, Playback, either};
 
+pub use self::address::install as install_files;
 pub use self::change::{Change, position, speed};
 pub use self::history::query_after_move;
 pub use self::playback::{LESSON_KEY, record_request, restore_view};
