@@ -179,7 +179,9 @@ fn both_languages_of_the_guide_have_the_same_sections_and_blocks() {
 /// The guide uses bold type only for labels, so this notices when one is renamed.
 #[test]
 fn every_label_in_the_guide_is_a_text_of_the_page() {
-    let sources = ["crates/text/src", "crates/drill/src/text"].iter().flat_map(|folder| files_below(folder.as_ref()));
+    let sources = ["crates/text/src", "crates/view/src/text", "crates/drill/src/text"]
+        .iter()
+        .flat_map(|folder| files_below(folder.as_ref()));
     let texts: String = sources.map(|file| read(&file)).collect();
     let mut unknown = Vec::new();
     for page in pages().into_iter().chain(TOUR.map(PathBuf::from)) {

@@ -6,11 +6,11 @@ use ha_lab_sim::{SimTime, Status};
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::measure::{Degradation, Level};
 use ha_lab_text::{Lang, Names};
+use ha_lab_view::families::service::stage::{GaugeChoice, Heading};
 use ha_lab_view::playback::narration::Narration;
 use ha_lab_view::stage::card::text::Tone;
 use ha_lab_view::stage::layout::scaling::{Zoom, fit_stage};
 use ha_lab_view::stage::layout::{RouterKind, StageOptions};
-use ha_lab_view::stage::service::{GaugeChoice, Heading};
 use ha_lab_view::stage::{Form, View, rates};
 
 use crate::description::Description;

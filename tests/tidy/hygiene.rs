@@ -23,7 +23,9 @@ fn text_files_are_clean() {
         let (name, content) = (relative(&file), read(&file));
         // Markdown has one line for each paragraph, and the files of texts one for each text with its translation.
         let has_length_limit = file.extension().is_some_and(|kind| kind == "rs" || kind == "toml")
-            && !["crates/text/src/", "crates/drill/src/text/"].iter().any(|folder| name.starts_with(folder));
+            && !["crates/text/src/", "crates/view/src/text/", "crates/drill/src/text/"]
+                .iter()
+                .any(|folder| name.starts_with(folder));
         let mut report = |line: usize, message: &str| violations.push(format!("{name}:{line}: {message}"));
         for (number, line) in (1..).zip(content.lines()) {
             if line.contains('\t') {

@@ -27,6 +27,7 @@
 //! ```
 
 /// Formats the English or Chinese template, which can name the variables in scope.
+#[macro_export]
 macro_rules! say {
     ($lang:expr, $en:literal, $zh:literal) => {
         match $lang {
@@ -37,6 +38,7 @@ macro_rules! say {
 }
 
 /// Picks the English or Chinese literal.
+#[macro_export]
 macro_rules! words {
     ($lang:expr, $en:literal, $zh:literal) => {
         match $lang {
@@ -92,39 +94,37 @@ mod vocabulary;
 #[cfg(test)]
 mod tests;
 
+pub use crate::families::cluster::ensemble::{
+    MemberActivity, Terminology, progress, role, role_briefly, term_heading, variables,
+};
+pub use crate::families::cluster::registry::node_name;
+pub(crate) use crate::families::service::labels::ServiceOptions;
 pub use calculator::years::YearsTexts;
 pub use edit::notice::{carried_over, moved_to_redo, no_snapshot, out_of_range, passed_over, redone, undone};
 pub use export::share::no_code;
 pub use forms::action::{action, action_among, action_name, target, unable, unable_among};
 pub use forms::labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
 pub use forms::mistake::{mistake, mistake_with_line, read_error};
-pub use forms::problem::expected_of_field;
-pub use forms::problem::{expected, found, guessed_encoding, location, no_text, problem_lines};
+pub use forms::problem::{expected, expected_of_field, found, guessed_encoding, location, no_text, problem_lines};
 pub(crate) use forms::schedule::{ScheduleOptions, ScheduleTexts};
 pub use forms::schedule::{
     SystemRoles, about, machine_choice, missing_choice, number_between, role_label, short_choice, should_be,
     with_own_name, within, zone_choice,
 };
-pub(crate) use forms::service_labels::ServiceOptions;
 pub use forms::warning::{lesson_warnings, warning, warning_with_line};
 pub use guide::topic::topic;
-pub use inspector::log::ensemble::{
-    MemberActivity, Terminology, progress, role, role_briefly, term_heading, variables,
-};
-pub use inspector::log::event::machine_status;
-pub use inspector::log::event::{announcement, event};
+pub use inspector::log::event::{announcement, event, machine_status};
 pub use inspector::log::fault::{Actions, action_label, choice, choice_among, fault};
 pub use inspector::log::invariant::violation;
 pub use inspector::log::message::{kind, message, message_between, timer, timer_among};
 pub use inspector::log::note::{note, refusal};
-pub use inspector::log::registry::node_name;
 pub use inspector::log::sentinel::{sentinel_believes, sentinel_facts};
 pub use inspector::transition::Trigger;
-pub use lesson::texts::{chapter_time, core_path, optional_steps, running_for};
 pub use lesson::texts::{
-    error_at_line, no_lesson, read_of, solved_of, start_misses, step_of, steps, unknown_node, up_next,
+    chapter_time, core_path, error_at_line, no_lesson, optional_steps, read_of, running_for, solved_of, start_misses,
+    step_of, steps, unknown_node, up_next,
 };
-pub use names::Names;
+pub use names::{Names, finish};
 pub(crate) use number::percent_number;
 pub use number::{clock, clock_fine, count, duration, length, nines, on_axis, parts, percent, ppm, times, unbroken};
 pub use playback::condition::condition;

@@ -252,7 +252,7 @@ impl Names {
             terminology,
             sessions,
             shards,
-            has_owners: crate::stage::manager::has_owners(config),
+            has_owners: crate::families::cluster::manager::has_owners(config),
             is_scripted: config.is_scripted(),
             has_probes: config.clients.probe_us.is_some(),
             races_for_lease: config.agent().is_some() || config.poll_us().is_some(),
@@ -517,7 +517,7 @@ fn with_plural_clients(text: String) -> String {
 
 /// Tidies a sentence after names have been inserted. In English, it capitalizes the first letter. In Chinese, it
 /// removes spaces between Han characters: "收到 客户端 1 的" becomes "收到客户端 1 的".
-pub(super) fn finish(lang: Lang, mut text: String) -> String {
+pub fn finish(lang: Lang, mut text: String) -> String {
     match lang {
         Lang::En => {
             if let Some(first) = text.get_mut(..1) {

@@ -1,5 +1,7 @@
 //! The page's fixed texts. Each is one field, with its English and Chinese side by side.
 
+/// Defines a struct of fixed texts, with one field for each.
+#[macro_export]
 macro_rules! texts {
     ($(#[$meta:meta])* $name:ident; $($field:ident: $en:literal, $zh:literal;)*) => {
         $(#[$meta])*
@@ -13,6 +15,15 @@ macro_rules! texts {
             pub const EN: Self = Self { $($field: $en,)* };
             /// The Chinese texts.
             pub const ZH: Self = Self { $($field: $zh,)* };
+
+            /// Returns the texts in a language.
+            pub fn of(lang: $crate::Lang) -> &'static Self {
+                match lang {
+                    $crate::Lang::En => &Self::EN,
+                    $crate::Lang::Zh => &Self::ZH,
+                }
+            }
+
             #[cfg(test)]
             pub(crate) const ALL: &'static [(&'static str, [&'static str; 2])] =
                 &[$((stringify!($field), [$en, $zh]),)*];

@@ -29,6 +29,7 @@ pub mod playback;
 pub mod results;
 pub mod sequence;
 pub mod stage;
+pub mod text;
 pub mod timeline;
 
 pub use results::weak_spots;

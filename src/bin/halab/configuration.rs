@@ -4,8 +4,8 @@ pub mod files;
 
 use ha_lab_engine::scenario::to_yaml;
 use ha_lab_import::{File, Import, ImportError, Options, import, is_configuration};
-use ha_lab_text::results::import as i18n;
 use ha_lab_view::results::import::{choices, other_notes, problems};
+use ha_lab_view::text::import as i18n;
 
 use crate::error::Error;
 use crate::language::{lang, tr};

@@ -5,9 +5,9 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use ha_lab_engine::scenario;
-use ha_lab_text::calculator::evaluate::no_table;
 use ha_lab_text::{Lang, guessed_encoding, no_text};
 use ha_lab_typed::{Found, NoText, max_file_bytes, text_within};
+use ha_lab_view::text::evaluate::no_table;
 
 use crate::error::Error;
 use crate::language::{lang, pick, tr};

@@ -9,6 +9,7 @@ use ha_lab_study::predict::{
 };
 use ha_lab_study::years::YEAR_US;
 use ha_lab_text::{self as i18n, Lang};
+use ha_lab_view::text::{predict, series};
 use serde_json::{Value, json};
 
 use crate::error::Error;
@@ -61,10 +62,7 @@ fn model_name(model: &Model) -> &'static str {
 pub fn to_json(prediction: &Prediction) -> Value {
     let steps = |steps: &[Step]| {
         let entries = steps.iter().map(|step| {
-            let parts = step
-                .parts
-                .iter()
-                .map(|part| json!({ "what": i18n::results::predict::part(lang(), part), "us": part.us }));
+            let parts = step.parts.iter().map(|part| json!({ "what": predict::part(lang(), part), "us": part.us }));
             let phase = format!("{:?}", step.phase).to_lowercase();
             json!({ "phase": phase, "us": step.us(), "parts": parts.collect::<Vec<_>>() })
         });
@@ -135,11 +133,7 @@ pub fn print(
     all_fail: bool,
     out: &mut impl Write,
 ) -> io::Result<()> {
-    writeln!(
-        out,
-        "{}",
-        tr!("{name}: {}", "{name}：{}", i18n::results::series::model(lang(), &prediction.model, scenario))
-    )?;
+    writeln!(out, "{}", tr!("{name}: {}", "{name}：{}", series::model(lang(), &prediction.model, scenario)))?;
     let (mttf, mttr) = (time(prediction.rates.mttf_us), time(prediction.rates.mttr_us));
     let origin = if prediction.by_hand {
         pick("assumed, as nothing fails by chance", "场景没有随机故障，此为假设值")
@@ -168,11 +162,11 @@ pub fn print(
         );
         row(out, pick("served share", "请求成功率"), &text)?;
     }
-    let overload = i18n::results::series::overload_warning(lang(), scenario);
+    let overload = series::overload_warning(lang(), scenario);
     if let Some(overload) = &overload {
         row(out, pick("warning", "警告"), overload)?;
     }
-    let outages = i18n::results::predict::few(prediction.outages_per_year);
+    let outages = predict::few(prediction.outages_per_year);
     let mean = prediction.outage_us().map_or("–".to_owned(), time);
     row(
         out,
@@ -183,25 +177,17 @@ pub fn print(
         row(
             out,
             pick("in series", "串联部件"),
-            &tr!(
-                "{}: {}",
-                "{}：{}",
-                i18n::results::series::name_in(lang(), part.part, scenario),
-                availability(part.share.down)
-            ),
+            &tr!("{}: {}", "{}：{}", series::name_in(lang(), part.part, scenario), availability(part.share.down)),
         )?;
     }
     let tiers = utilization(scenario);
     if tiers.iter().any(|tier| tier.share >= MIN_SHOWN_UTILIZATION) {
-        let name = |part| i18n::results::series::name_in(lang(), part, scenario);
-        let tiers = tiers
-            .iter()
-            .map(|tier| format!("{} {}", name(tier.part), i18n::results::series::utilization(lang(), *tier)));
+        let name = |part| series::name_in(lang(), part, scenario);
+        let tiers = tiers.iter().map(|tier| format!("{} {}", name(tier.part), series::utilization(lang(), *tier)));
         row(out, pick("utilization", "容量使用率"), &items(tiers))?;
     }
     let assumed = prediction.by_hand.then(|| assumed_note(prediction.rates, all_fail, lang()));
-    let notes =
-        i18n::results::series::notes(lang(), scenario).into_iter().filter(|note| Some(note) != overload.as_ref());
+    let notes = series::notes(lang(), scenario).into_iter().filter(|note| Some(note) != overload.as_ref());
     for note in assumed.into_iter().chain(notes) {
         row(out, pick("note", "说明"), &note)?;
     }
@@ -209,8 +195,8 @@ pub fn print(
     print_steps(pick("way back", "再次恢复"), &prediction.again, out)?;
     writeln!(out)?;
     for checked in &prediction.premises {
-        let label = i18n::results::predict::assumption(lang(), checked.assumption);
-        let status = i18n::results::predict::violation(lang(), checked.broken);
+        let label = predict::assumption(lang(), checked.assumption);
+        let status = predict::violation(lang(), checked.broken);
         row(out, pick("assumed", "假设"), &tr!("{}: {status}", "{}：{status}", label.name))?;
     }
     Ok(())
@@ -225,8 +211,8 @@ fn print_steps(title: &str, steps: &[Step], out: &mut impl Write) -> io::Result<
     row(out, title, &time(steps.iter().map(Step::us).sum()))?;
     let width = widest(steps.iter().map(|step| time(step.us()))).max(9);
     for step in steps {
-        let parts = clauses(step.parts.iter().map(|part| i18n::results::predict::part(lang(), part)));
-        let phase = i18n::results::predict::phase(lang(), step.phase).name;
+        let parts = clauses(step.parts.iter().map(|part| predict::part(lang(), part)));
+        let phase = predict::phase(lang(), step.phase).name;
         writeln!(out, "  {} {}  {parts}", left(phase, 11), right(&time(step.us()), width))?;
     }
     Ok(())
@@ -288,7 +274,7 @@ impl PredictedVsObserved {
         }
         if *verdict != Verdict::ByHand {
             let reason = assumptions.iter().find(|checked| checked.broken.is_some()).map(|checked| checked.assumption);
-            row(out, "", &i18n::results::predict::conclusion(lang(), *verdict, observed.outages, reason))?;
+            row(out, "", &predict::conclusion(lang(), *verdict, observed.outages, reason))?;
         }
         Ok(())
     }

@@ -6,6 +6,7 @@ use ha_lab_engine::lesson::{Importance, Lesson, Panel, Step};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::{Lang, Names};
+use ha_lab_view::families::service::stage::GaugeChoice;
 use ha_lab_view::guide::{Glossary, TermContext};
 use ha_lab_view::lesson::marked::{Among, last_runs, of_step};
 use ha_lab_view::lesson::subject::STAGE_SIZES;
@@ -13,7 +14,6 @@ use ha_lab_view::lesson::{Chapter, chapters, either};
 use ha_lab_view::stage::View;
 use ha_lab_view::stage::layout::scaling::{Zoom, fit_stage};
 use ha_lab_view::stage::layout::{RouterKind, StageOptions};
-use ha_lab_view::stage::service::GaugeChoice;
 
 use super::{built_in, chapter};
 

@@ -23,13 +23,12 @@
 //! ```
 
 mod direct;
-mod kubernetes;
 mod limits;
 mod reasons;
 mod shorten;
 mod timeout;
-mod walk;
-mod window;
+pub(crate) mod walk;
+pub(crate) mod window;
 
 #[cfg(test)]
 mod tests;

@@ -37,7 +37,7 @@ impl Walk<'_> {
     }
 
     /// Explains why `machine` stopped hearing from `others`, choosing the one with the most recent known cause.
-    pub(super) fn silence_cause(&self, replayed: &Replayed, machine: MachineId, others: &[MachineId]) -> Option<Link> {
+    pub(crate) fn silence_cause(&self, replayed: &Replayed, machine: MachineId, others: &[MachineId]) -> Option<Link> {
         let before = replayed.record.order;
         let mut silent: Vec<_> = others
             .iter()
@@ -145,7 +145,7 @@ impl Walk<'_> {
     }
 
     /// Returns the last unrepaired fault on one of these machines or on the network.
-    pub(super) fn unrepaired_fault(&self, machines: &[MachineId], before: u64) -> Option<u64> {
+    pub(crate) fn unrepaired_fault(&self, machines: &[MachineId], before: u64) -> Option<u64> {
         let mut repairs = Vec::new();
         let mut started = Vec::new();
         for record in self.key_events(before) {

@@ -12,7 +12,7 @@ use super::{Cause, CauseKind, limits};
 use crate::player::{Player, RecordedEvent};
 
 /// A replay window, plus the player for looking up earlier events.
-pub(super) struct Walk<'a> {
+pub(crate) struct Walk<'a> {
     pub(super) window: &'a Window,
     pub(super) config: &'a Config,
     /// Whether a longer replay would be tried for a reason that this one lacks.
@@ -21,7 +21,7 @@ pub(super) struct Walk<'a> {
 }
 
 /// The cause of an event.
-pub(super) struct Link {
+pub(crate) struct Link {
     /// How the event led to the next one.
     pub(super) how: CauseKind,
     /// Other contributing events, and those that a reported reason names.
@@ -41,7 +41,7 @@ impl Link {
         Self { from, ..Self::end(kind) }
     }
 
-    pub(super) fn did(from: u64) -> Self {
+    pub(crate) fn did(from: u64) -> Self {
         Self::by(CauseKind::Did, Some(from))
     }
 
@@ -185,14 +185,14 @@ impl Walk<'_> {
     }
 
     /// Returns the key events before number `order`, newest first.
-    pub(super) fn key_events(&self, order: u64) -> impl Iterator<Item = &RecordedEvent> {
+    pub(crate) fn key_events(&self, order: u64) -> impl Iterator<Item = &RecordedEvent> {
         let key_events = self.player.key_events().iter().chain(self.player.key_events_ahead());
         key_events.rev().skip_while(move |record| record.order >= order)
     }
 
     /// Returns the event in which a machine stopped, if it is down at event number `order` or came back only after
     /// `since`.
-    pub(super) fn stopped(&self, machine: MachineId, since: SimTime, order: u64) -> Option<u64> {
+    pub(crate) fn stopped(&self, machine: MachineId, since: SimTime, order: u64) -> Option<u64> {
         let mut first = None;
         for record in self.key_events(order) {
             let Event::Machine { machine: subject, status, .. } = record.event else { continue };

@@ -11,8 +11,8 @@ use crate::sequence::excerpt::Excerpt;
 
 /// An event and its trigger.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Replayed {
-    pub(super) record: RecordedEvent,
+pub(crate) struct Replayed {
+    pub(crate) record: RecordedEvent,
     /// The number of the triggering event. For a timer or disk write, this is the event whose handler started it.
     pub(super) cause: Option<u64>,
 }

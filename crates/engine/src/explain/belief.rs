@@ -13,8 +13,8 @@ use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::sort;
 
 use super::chain::{Defect, End};
-use super::manager::{awaits_old_lease, manager, registry, session_time_left};
 use super::quorum::{can_communicate, is_running, running, voters};
+use crate::families::cluster::explain::{awaits_old_lease, manager, registry, session_time_left};
 
 /// The actual state of a machine that another believes to be healthy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -9,10 +9,10 @@ use ha_lab_systems::ha::manager::registry::Shard;
 use ha_lab_systems::ha::product::{Hold, ProductKind};
 use ha_lab_systems::ha::{Ha, Layout, Node};
 
-use super::kubernetes::{ClusterState, pod_serves};
-use super::manager::{member, registry};
 use super::quorum::{configuration, is_running, running, voters};
 use super::roles::{all_held, hold, lacks_master, with_role};
+use crate::families::cluster::explain::{member, registry};
+use crate::families::kubernetes::explain::{ClusterState, pod_serves};
 use crate::scenario::{Action, Target};
 
 /// A command without which the service stays down.

@@ -36,17 +36,19 @@ mod defects;
 mod history;
 mod incident;
 mod intervention;
-mod kubernetes;
 pub mod limits;
-mod manager;
 mod outlook;
 mod place;
-mod quorum;
+pub(crate) mod quorum;
 mod roles;
 #[cfg(test)]
 mod tests;
-mod tiers;
 
+pub use crate::families::cluster::explain::{
+    Committed, awaits_old_lease, manager, member, registry, session_time_left,
+};
+pub use crate::families::kubernetes::explain::{ClusterState, Silence, cluster_state, pod_serves};
+pub use crate::families::service::explain::{Condition, ConditionKind, conditions};
 pub use assessment::{Assessment, Reason, Removal, Shortage, Situation, Strain};
 pub use belief::{ActualState, Belief, StopReason, beliefs};
 pub use code::{Code, code_at};
@@ -64,16 +66,12 @@ use ha_lab_systems::measure::{self, Degradation, Level, SplitBrain};
 pub use history::{faults, key_events};
 pub use incident::{Incident, Period, WaitPhase, WaitSamples, main_incident, totals};
 pub use intervention::Intervention;
-pub use kubernetes::{ClusterState, Silence, cluster_state, pod_serves};
-pub use manager::{Committed, awaits_old_lease};
-pub use manager::{manager, member, registry, session_time_left};
 pub use outlook::Outlook;
 pub use place::{FailurePoint, Place};
 pub(crate) use quorum::lacks_majority;
-pub use quorum::voters_for;
-pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
-pub use tiers::{Condition, ConditionKind, conditions};
+pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters, voters_for};
 
+use crate::families::service::explain::has_queues;
 use crate::player::{Player, RecordedEvent};
 
 /// What will happen if there are no further faults or actions.
@@ -191,7 +189,7 @@ pub fn conditions_at(player: &Player) -> Vec<Condition> {
     let Some(traffic) = recorder.tiers() else { return limit_of_pool(player).into_iter().collect() };
     let mut found = crate::families::conditions(player.world(), traffic);
     let is_up = recorder.status(player.now()).is_some_and(|status| status.level == Level::Up);
-    if is_up && !tiers::has_queues(player.world()) {
+    if is_up && !has_queues(player.world()) {
         found.retain(|condition| condition.kind() != ConditionKind::Overload);
     }
     found

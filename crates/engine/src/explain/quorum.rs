@@ -7,7 +7,7 @@ use ha_lab_systems::ha::product::{Hold, ProductKind};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Node};
 
-use super::manager::{manager, member};
+use crate::families::cluster::explain::{manager, member};
 
 /// The number of voters, and how many are up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,16 +80,16 @@ pub(crate) fn lacks_majority(world: &World<Ha>) -> bool {
 }
 
 /// Whether a machine can reach more than half of the voters, and those are able to vote.
-pub(super) fn reaches_majority(world: &World<Ha>, one: MachineId, voters: &[MachineId]) -> bool {
+pub(crate) fn reaches_majority(world: &World<Ha>, one: MachineId, voters: &[MachineId]) -> bool {
     voters.iter().filter(|id| can_vote(world, **id) && can_communicate(world, one, **id)).count() > voters.len() / 2
 }
 
 /// Returns a machine's process, unless it is down or frozen.
-pub(super) fn running(world: &World<Ha>, id: MachineId) -> Option<&Node> {
+pub(crate) fn running(world: &World<Ha>, id: MachineId) -> Option<&Node> {
     world.machine(id).process().filter(|_| is_running(world, id))
 }
 
-pub(super) fn is_running(world: &World<Ha>, id: MachineId) -> bool {
+pub(crate) fn is_running(world: &World<Ha>, id: MachineId) -> bool {
     world.machine(id).status() == Status::Up
 }
 
@@ -100,7 +100,7 @@ pub fn can_communicate(world: &World<Ha>, first: MachineId, second: MachineId) -
 }
 
 /// Returns the smaller side, if three or more machines or zones fall into two sides that are entirely apart.
-pub(super) fn cut_off<T>(all: &[T], are_apart: impl Fn(&T, &T) -> bool) -> Option<Vec<&T>> {
+pub(crate) fn cut_off<T>(all: &[T], are_apart: impl Fn(&T, &T) -> bool) -> Option<Vec<&T>> {
     let (first, rest) = all.split_first().filter(|_| all.len() > 2)?;
     let (there, mut here): (Vec<&T>, Vec<&T>) = rest.iter().partition(|other| are_apart(first, other));
     here.insert(0, first);

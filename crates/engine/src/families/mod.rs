@@ -2,7 +2,10 @@
 //!
 //! A system's options and their rules are listed in `scenario/systems`.
 
+pub(crate) mod cluster;
+pub(crate) mod kubernetes;
 pub mod paper_raft;
+pub(crate) mod service;
 
 use std::any::Any;
 use std::fmt::Debug;

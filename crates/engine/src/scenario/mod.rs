@@ -16,10 +16,9 @@ mod database_access;
 mod document;
 mod drawing;
 mod geography;
-mod kubernetes;
 mod link_rules;
 mod omitted;
-mod options;
+pub(crate) mod options;
 mod parse;
 mod plan;
 mod presets;
@@ -36,13 +35,13 @@ mod settings;
 mod spelling;
 mod supervisor;
 pub(crate) mod systems;
-mod tiers;
 pub mod timings;
 mod wiring;
 mod words;
-mod write;
+pub(crate) mod write;
 pub(crate) mod yaml;
 
+pub use crate::families::kubernetes::rules::KubernetesRule;
 pub use action_error::ActionError;
 pub use advice::{Advice, time_text};
 pub use changes::{Change, changes};
@@ -52,8 +51,7 @@ pub use document::{
     Class, Distribution, Faults, Objective, RandomFaults, RandomKind, Recurring, Scenario, Scheduled, Text, VERSION,
     View,
 };
-pub use drawing::Drawing;
-pub use drawing::{Cards, SequencePlace, StagePart};
+pub use drawing::{Cards, Drawing, SequencePlace, StagePart};
 pub use geography::{Geography, Zone, ZoneLink, place_added_machines};
 use ha_lab_systems::ha::action;
 pub use ha_lab_systems::ha::action::{Action, Setting, SettingValue, Target};
@@ -69,7 +67,6 @@ pub use ha_lab_systems::ha::pool::{
     BalancerConfig as Balancer, Check, Ejection, PassiveCheck, PoolConfig as Pool, Retries, RetryBudget, Service,
     Strategy, WarmUp, WorkerConfig as Worker,
 };
-pub use kubernetes::KubernetesRule;
 pub use link_rules::{LinkRule, LinkTraffic};
 pub use omitted::add_omitted_options;
 pub use options::{ClockOf, Latency, Machines, NameOf, Network, Router};
@@ -83,23 +80,17 @@ pub use problem::{Actual, Expected, Mismatch, Rule};
 pub use problems::{Problem, Problems};
 pub(crate) use ranges::MAX_SAFE_INTEGER;
 pub use ranges::{LENGTHS, Length, RANGES, Range, Table, range_of};
-pub use run::AppliedAction;
 pub(crate) use run::has_no_agent;
-pub use run::{Run, Skipped, trace_hash};
-pub use schedule::STEP_US;
-pub use schedule::{Schedule, ScheduleEntry};
+pub use run::{AppliedAction, Run, Skipped, trace_hash};
+pub use schedule::{STEP_US, Schedule, ScheduleEntry};
 pub use spelling::closest;
 pub use supervisor::{LivenessProbe, StartLimit, Supervisor};
 pub use systems::{Conventions, Redundancy, Setup, SingleNode, Stateless, Theory};
 pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};
-pub use yaml::read_machines;
 pub use yaml::{
-    Mistake, MistakeKind, Noun, ReadError, Wanted, is_json, is_yaml, read, read_event, read_machine, to_yaml,
+    Mistake, MistakeKind, Noun, ReadError, SetError, Unsupported, Wanted, Warning, WarningKind, WrittenEvents,
+    assignments, field_path, is_json, is_top_level_key, is_yaml, read, read_event, read_machine, read_machines,
+    read_with_warnings, regroup, set_key, to_yaml, unquoted,
 };
 pub(crate) use yaml::{field_path_in, write_event};
-
-pub use yaml::{
-    SetError, Unsupported, Warning, WarningKind, WrittenEvents, assignments, field_path, is_top_level_key,
-    read_with_warnings, regroup, set_key, unquoted,
-};

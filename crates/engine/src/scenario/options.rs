@@ -106,7 +106,7 @@ pub struct NameOf {
 }
 
 /// Whether a name is non-empty and has no surrounding whitespace or invisible characters.
-pub(super) fn is_readable(name: &str) -> bool {
+pub(crate) fn is_readable(name: &str) -> bool {
     // Invisible characters include zero-width spaces and bidirectional controls.
     let is_hidden = |ch: char| {
         ch.is_control()

@@ -213,7 +213,9 @@ impl Checker<'_> {
         let field = |field: &str| format!("{at}.{name}.{field}");
         let violated = match action {
             _ if let Some(rule) = crate::families::broken_by(action, self.scenario) => Some(rule),
-            _ if let Some(rule) = super::kubernetes::broken_by(action, &self.layout) => Some(rule.into()),
+            _ if let Some(rule) = crate::families::kubernetes::rules::broken_by(action, &self.layout) => {
+                Some(rule.into())
+            }
             Action::Cordon { on }
             | Action::DeletePod { on }
             | Action::Drain { on: on @ Target::KubernetesNode(_) }

@@ -2,12 +2,10 @@
 
 mod applied;
 mod growth;
-mod kubernetes;
 mod memory;
 mod own_value;
 mod settings;
 mod supervision;
-mod tiers;
 
 use ha_lab_sim::{Fault, Machine, MachineId, Origin, SimTime, Sink, Status, TraceHash, World};
 use ha_lab_systems::event_loop;
@@ -52,10 +50,10 @@ const SKIPPED: usize = 64;
 /// ```
 #[derive(Clone, Debug)]
 pub struct Run {
-    world: World<Ha>,
+    pub(crate) world: World<Ha>,
     plan: Plan,
     roles: Roles,
-    zones: Vec<Vec<MachineId>>,
+    pub(crate) zones: Vec<Vec<MachineId>>,
     skipped: Vec<Skipped>,
     supervision: Option<Supervision>,
     /// The number of writes and of reads of the user's own value.
@@ -479,7 +477,7 @@ impl Run {
     }
 
     /// Resolves a target that must be a data node.
-    fn node(&self, target: Target) -> Result<MachineId, ActionError> {
+    pub(crate) fn node(&self, target: Target) -> Result<MachineId, ActionError> {
         let machine = self.resolve(target)?;
         self.layout().data_index(machine).map(|_| machine).ok_or(ActionError::NotADataNode(target))
     }

@@ -65,7 +65,7 @@ impl Scenario {
     }
 
     /// Returns the layout of the system and its clients, without the tiers between them.
-    pub(super) fn system_layout(&self) -> Layout {
+    pub(crate) fn system_layout(&self) -> Layout {
         let (proxies, dns) = match &self.router {
             _ if self.shape().has_balancers => (0, false),
             // Validation reports out-of-range counts; here they are only clamped.

@@ -33,8 +33,7 @@ mod validation;
 
 pub use comparison::ComparedRun;
 use ha_lab_typed::json::shorten;
-pub use link::pack;
-pub use link::unpack;
+pub use link::{pack, unpack};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 

@@ -14,8 +14,7 @@ use super::products::{group_replication, redis};
 use super::protection::Guard;
 use super::sentinel::Sentinel;
 use super::service::{App, Cache, Hop};
-use super::shards;
-use super::{Ha, Node};
+use super::{Ha, Node, shards};
 
 /// A process's current role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

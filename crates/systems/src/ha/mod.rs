@@ -30,13 +30,12 @@ mod system;
 
 pub use families::cluster::{manager, shards};
 pub use families::service::{ingress, pool};
-pub use families::{kubernetes, master_standby, paper_raft, service};
+pub use families::{Family, kubernetes, master_standby, paper_raft, service};
 pub use parts::{client, fencing, own_value, protection, router, script, storage};
 pub use products::{group_replication, patroni, sentinel};
 pub use vocabulary::{action, decision, entry, message, note, product, roles, topic, wait};
 
 pub use config::{Config, Layout, Part};
-pub use families::Family;
 pub use parts::detector::Detector;
 pub use parts::durable::{Durable, Write};
 pub use parts::early_timer::{EarlyTimer, timer_to_fire};

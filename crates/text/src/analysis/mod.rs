@@ -1,5 +1,4 @@
 //! Texts of the explanations and advice that come from further simulations: "Why?" and the review of an import.
 
 pub mod advice;
-pub mod review;
 pub mod why;

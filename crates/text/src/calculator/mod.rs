@@ -1,8 +1,6 @@
 //! Texts for the calculator: fixed texts, labels, formatted results and input errors.
 
 mod blocks;
-pub mod choose;
-pub mod evaluate;
 mod format;
 mod labels;
 mod texts;

@@ -1,13 +1,15 @@
 //! The list of the families of systems, with their sentences for the log.
 
+pub mod cluster;
 pub mod kubernetes;
 pub mod paper_raft;
+pub mod service;
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::note::Note;
 
+use self::cluster::{ensemble, registry};
 pub(crate) use self::paper_raft::{rule as raft_rule, step_error};
-use crate::inspector::log::{ensemble, registry};
 use crate::stage::tiers;
 use crate::{Lang, Names};
 

@@ -85,7 +85,7 @@ pub(crate) fn target_names(lang: Lang, targets: TargetsMut<'_>, names: &Names) -
         TargetsMut::Zone(zone) if names.has_geography() => names.zone(lang, zone),
         TargetsMut::Zone(zone) => (u32::from(zone) + 1).to_string(),
         TargetsMut::ZoneLink(first, second) => format!("{} ↔ {}", names.zone(lang, first), names.zone(lang, second)),
-        TargetsMut::Shard(shard) => crate::stage::cluster::shard(lang, shard),
+        TargetsMut::Shard(shard) => crate::families::cluster::cards::shard(lang, shard),
         TargetsMut::Heir(None)
         | TargetsMut::Nodes
         | TargetsMut::Manager

@@ -337,7 +337,8 @@ fn wanted(lang: Lang, wanted: &Wanted) -> String {
     }
 }
 
-pub(crate) fn syntax(lang: Lang, kind: &ErrorKind) -> String {
+/// Describes an error in the syntax of YAML.
+pub fn syntax(lang: Lang, kind: &ErrorKind) -> String {
     match kind {
         ErrorKind::TooLarge(max) => {
             say!(lang, "The text is too long. Shorten it to {max} bytes.", "文本过长，请缩短到 {max} 字节以内。")

@@ -3,11 +3,10 @@
 pub(crate) mod action;
 pub mod import_dialog;
 pub(crate) mod labels;
-pub(crate) mod mistake;
+pub mod mistake;
 pub(crate) mod problem;
 pub mod products;
 pub mod scenario_text;
 pub(crate) mod schedule;
-pub(crate) mod service_labels;
 pub mod setting;
 pub(crate) mod warning;

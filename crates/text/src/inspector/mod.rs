@@ -3,5 +3,4 @@
 pub mod log;
 pub mod panel;
 pub mod spacetime;
-pub mod tier_facts;
 pub(crate) mod transition;

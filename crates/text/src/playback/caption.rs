@@ -9,9 +9,9 @@ use ha_lab_systems::ha::shape::Decider;
 
 use crate::analysis::why::chain::{fault, held_back, other_faults};
 use crate::data::{DataNews, PartitionNews};
+use crate::families::cluster::manager::{ShardNews, step_of_shard, wait_too};
 use crate::playback::explain::{describe_belief, list, master_word};
 use crate::playback::{condition, intervention};
-use crate::stage::manager::{ShardNews, step_of_shard, wait_too};
 use crate::{Lang, Names, Terminology, count, duration};
 
 /// The facts that a caption reports.
@@ -445,7 +445,7 @@ fn outcome(lang: Lang, situation: &Situation, names: &Names) -> String {
             )
         }
         Situation::Faulty(defect, machines) => fault(lang, *defect, machines, names),
-        Situation::PoolOverloaded(load) => crate::stage::pool::pressure(lang, *load).into(),
+        Situation::PoolOverloaded(load) => crate::families::service::pool::pressure(lang, *load).into(),
         Situation::Tiers(condition) => condition::describe(lang, condition, names),
         Situation::Failing(reason) => crate::analysis::why::account::reason(lang, reason, names),
         Situation::RetryStormAfterFailover => condition::retry_storm_after_failover(lang).into(),

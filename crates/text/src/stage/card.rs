@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{MachineId, Micros};
 
-use crate::inspector::log::ensemble::{MemberActivity, membership};
+use crate::families::cluster::ensemble::{MemberActivity, membership};
 use crate::{Lang, Names, Terminology, duration, length, nines, percent, ppm};
 
 /// What a node is doing, with the numbers for its status line.

@@ -3,7 +3,7 @@
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::message::Kind;
 
-use crate::inspector::log::ensemble::epoch_word;
+use crate::families::cluster::ensemble::epoch_word;
 use crate::stage::card::countdown;
 use crate::{Lang, MemberActivity, Names, NodeActivity, Terminology, doing, doing_briefly};
 

@@ -4,7 +4,7 @@ use ha_lab_sim::Micros;
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::service::Hop;
 
-use crate::stage::service::{calls, latency};
+use crate::families::service::stage::{calls, latency};
 use crate::stage::tiers;
 use crate::{Lang, Names, times};
 

@@ -2,16 +2,12 @@
 
 pub mod by_hand;
 pub(crate) mod card;
-pub mod cluster;
 pub mod drawing;
 pub mod gist;
 pub mod legend;
 pub mod links;
-pub mod manager;
 pub mod mechanism;
 pub mod partition;
-pub mod pool;
 pub mod rates;
 pub mod script;
-pub mod service;
 pub mod tiers;

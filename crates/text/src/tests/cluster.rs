@@ -3,7 +3,8 @@
 use ha_lab_engine::scenario::parse;
 
 use super::*;
-use crate::stage::cluster::{self, MajorityDecides};
+use crate::families::cluster::cards as cluster;
+use crate::families::cluster::cards::MajorityDecides;
 
 /// Returns a cluster's layout and names.
 fn cluster_of(manager: &str) -> (Layout, Names) {

@@ -2,15 +2,13 @@
 
 use super::super::*;
 use super::typography_error;
-use crate::analysis::review;
-use crate::calculator::{choose, evaluate};
 use crate::edit::{build, own_systems};
+use crate::families::service::{stage as service, tier_facts};
 use crate::forms::{import_dialog, products, scenario_text};
 use crate::guide::site_search;
-use crate::inspector::tier_facts;
 use crate::lesson::{challenge, forecast, homework, task, task_editor};
-use crate::results::{compare, weak_spots};
-use crate::stage::{by_hand, partition, service};
+use crate::results::compare;
+use crate::stage::{by_hand, partition};
 
 #[test]
 fn fixed_texts_are_well_formed() {
@@ -54,18 +52,12 @@ fn fixed_texts_are_well_formed() {
             crate::inspector::panel::PanelTexts::ALL,
             crate::analysis::why::WhyTexts::ALL,
             crate::analysis::why::causes::AnswerTexts::ALL,
-            evaluate::EvaluateTexts::ALL,
-            choose::ChooseTexts::ALL,
             partition::PartitionTexts::ALL,
             service::ServiceStageTexts::ALL,
             crate::families::kubernetes::KubernetesTexts::ALL,
             crate::data::DataTexts::ALL,
             crate::stage::gist::BlockedWrites::ALL,
             forecast::ForecastTexts::ALL,
-            weak_spots::FaultTexts::ALL,
-            review::ReviewTexts::ALL,
-            crate::results::import::ImportTexts::ALL,
-            crate::results::import::evidence::EvidenceTexts::ALL,
         ]
         .concat(),
     ]

@@ -3,7 +3,6 @@
 mod calculator;
 mod cluster;
 mod ensembles;
-mod evaluate;
 mod explain;
 mod fixed;
 mod forecast;
@@ -11,12 +10,12 @@ mod guide;
 mod log;
 mod mistake;
 mod ordinary_lines;
-mod predict;
 mod problem;
 mod quoted_log;
 mod registry;
 mod sentinels;
 mod service;
+mod typography;
 
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario, Target, presets};
 use ha_lab_sim::{CloseReason, Event, Fault, Loss, MachineId, Origin, Retention, SimTime, Status, Ticket, Wire};
@@ -26,6 +25,7 @@ use ha_lab_systems::ha::note::{AgentNote, Deferral, FencedBy, Note, Outcome, Sta
 use ha_lab_systems::ha::{Ha, Layout};
 use ha_lab_systems::measure::Health;
 
+use self::typography::{check_sentence, is_han, typography_error};
 use super::*;
 
 fn names() -> Names {
@@ -34,60 +34,6 @@ fn names() -> Names {
 
 fn m(index: usize) -> MachineId {
     MachineId::from_index(index)
-}
-
-fn is_han(c: char) -> bool {
-    ('\u{4e00}'..='\u{9fff}').contains(&c)
-}
-
-/// Returns the first typographic error in a text, if there is one.
-fn typography_error(lang: Lang, text: &str) -> Option<String> {
-    let chars: Vec<char> = text.chars().collect();
-    if text.contains(['{', '}']) {
-        return Some("a brace is left over".into());
-    }
-    if text.contains("  ") || text.trim() != text {
-        return Some("superfluous space".into());
-    }
-    if chars.windows(3).any(|three| three[1] == ' ' && is_han(three[0]) && is_han(three[2])) {
-        return Some("a space between two Han characters".into());
-    }
-    for pair in chars.windows(2) {
-        let (a, b) = (pair[0], pair[1]);
-        let ascii = |c: char| ",.;:!?()\"'".contains(c);
-        if is_han(a) && ascii(b) || ascii(a) && is_han(b) {
-            return Some(format!("ASCII punctuation next to Han: {a}{b}"));
-        }
-        if is_han(a) && b.is_ascii_alphanumeric() || a.is_ascii_alphanumeric() && is_han(b) {
-            return Some(format!("no space between Han and Latin: {a}{b}"));
-        }
-        let full = |c: char| "，。；：！？（）、“”".contains(c);
-        if lang == Lang::Zh && (full(a) && b == ' ' || a == ' ' && full(b)) {
-            return Some(format!("a space beside full-width punctuation: {a}{b}"));
-        }
-    }
-    match lang {
-        Lang::En if chars.iter().any(|c| is_han(*c)) => Some("Han in English".into()),
-        Lang::Zh if !chars.iter().any(|c| is_han(*c)) => Some("no Han in Chinese".into()),
-        _ => None,
-    }
-}
-
-fn check_sentence(context: &str, render: impl Fn(Lang) -> String) {
-    for lang in Lang::ALL {
-        let text = render(lang);
-        assert_eq!(typography_error(lang, &text), None, "{context}: {text}");
-        let end = words!(lang, '.', '。');
-        assert!(text.ends_with(end), "{context} ends without a full stop: {text}");
-        assert!(!text.ends_with("..") && !text.ends_with("。。"), "{context}: {text}");
-        if lang == Lang::En {
-            assert!(
-                !text.starts_with(|c: char| c.is_ascii_lowercase())
-                    || ["lb-", "app-", "cache-", "node-"].iter().any(|name| text.starts_with(name)),
-                "{context} starts with a lowercase letter: {text}"
-            );
-        }
-    }
 }
 
 fn notes() -> Vec<Note> {

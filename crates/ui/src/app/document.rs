@@ -1,6 +1,8 @@
 //! The parts of the document that Yew doesn't render: the title, the attributes of `<html>`, and the focus around dialogs.
 
 use ha_lab_text::{Lang, text};
+use ha_lab_view::text::choose::ChooseTexts;
+use ha_lab_view::text::evaluate::EvaluateTexts;
 use web_sys::Element;
 
 use crate::browser;
@@ -73,8 +75,8 @@ fn title(lang: Lang, page: Page) -> &'static str {
     match page {
         Page::Lab => text!(lang, page_title),
         Page::Calculator(CalculatorTab::Compute) => lang.numbers().page_title,
-        Page::Calculator(CalculatorTab::Evaluate) => lang.evaluate().page_title,
-        Page::Calculator(CalculatorTab::Choose) => lang.choose().page_title,
+        Page::Calculator(CalculatorTab::Evaluate) => EvaluateTexts::of(lang).page_title,
+        Page::Calculator(CalculatorTab::Choose) => ChooseTexts::of(lang).page_title,
         Page::Drill => ha_lab_drill::text::page(lang).page_title,
     }
 }

@@ -40,7 +40,9 @@ fn a_failed_group_is_retried_with_backoff_and_then_on_request() {
     page.assert_says("loading", "Loading");
     page.wait_for("loading", "Try again");
     page.assert_says("loading", "failed to load");
-    assert_eq!(ATTEMPTS.take()[..4], [0, 1_000, 3_000, 7_000].map(|at_ms| (Group::Tools, at_ms)));
+    let times: Vec<_> =
+        ATTEMPTS.take().into_iter().filter(|(group, _)| *group == Group::Tools).map(|(_, at)| at).collect();
+    assert_eq!(times.iter().map(|at_ms| at_ms - times[0]).collect::<Vec<_>>(), [0, 1_000, 3_000, 7_000]);
     reconnect(&mut page);
     page.click("loading-retry");
     assert_eq!((page.lab().dialog(), page.has("loading")), (Some(Dialog::Course), false));
@@ -76,7 +78,7 @@ fn the_group_of_the_address_is_fetched_first() {
     let mut page = offline("?lang=en#numbers");
     assert!(page.has("loading") && !page.has("stage"));
     reconnect(&mut page);
-    assert_eq!(ATTEMPTS.take(), [(Group::Pages, 0), (Group::Pages, 1_000), (Group::Tools, 1_000)]);
+    assert_eq!(ATTEMPTS.take()[..3], [(Group::Pages, 0), (Group::Pages, 1_000), (Group::Menus, 1_000)]);
     assert_eq!(page.lab().page(), Page::CALCULATOR);
 }
 

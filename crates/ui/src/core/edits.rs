@@ -3,8 +3,7 @@
 mod stored;
 
 use ha_lab_engine::player::Session;
-use ha_lab_engine::scenario::Action;
-use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{self as i18n, Names};
 use ha_lab_view::edit::{Change, Edit};

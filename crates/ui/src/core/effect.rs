@@ -9,10 +9,10 @@ use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_view::edit::Edit;
 use ha_lab_view::export::figure::FigureKind;
+use ha_lab_view::families::cluster::manager::ManagerProduct;
 use ha_lab_view::inspector::spacetime::Spacetime;
 use ha_lab_view::results::compare::Alternative;
 use ha_lab_view::sequence::ShownSequence;
-use ha_lab_view::stage::manager::ManagerProduct;
 
 use super::{Dialog, Fold, MainView, Menu, Page, Section, Tab, Why};
 

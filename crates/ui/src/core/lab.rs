@@ -11,11 +11,11 @@ use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::families::OwnStageView;
+use ha_lab_view::families::service::stage::GaugeChoice;
 use ha_lab_view::guide::Glossary;
 use ha_lab_view::playback::auto_speed::AutoSpeed;
 use ha_lab_view::stage::card::node::is_probe_message;
 use ha_lab_view::stage::layout::StageLayout;
-use ha_lab_view::stage::service::GaugeChoice;
 use web_sys::Element;
 use yew::{Callback, Html};
 

@@ -7,11 +7,11 @@ use ha_lab_engine::scenario::Drawing;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Config;
 use ha_lab_text::Names;
+use ha_lab_view::families::service::stage::{Condition, GaugeChoice, conditions};
 use ha_lab_view::playback::captions;
 use ha_lab_view::stage::layout::scaling::{Zoom, fit_stage};
 use ha_lab_view::stage::layout::{Density, RouterKind, StageLayout, StageOptions};
 use ha_lab_view::stage::partition::Cuts;
-use ha_lab_view::stage::service::{Condition, GaugeChoice, conditions};
 use ha_lab_view::stage::{Subset, View};
 
 use super::{Controls, Environment, Event, Lab, Menu, Mode};

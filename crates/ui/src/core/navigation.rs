@@ -3,7 +3,7 @@
 use ha_lab_sim::MachineId;
 use ha_lab_text::Lang;
 use ha_lab_view::families::OwnStageView;
-use ha_lab_view::stage::service::GaugeChoice;
+use ha_lab_view::families::service::stage::GaugeChoice;
 
 use super::{Dialog, Event, Fold, Lab, MainView, Menu, Mode, Page, Tab, TermLinks};
 

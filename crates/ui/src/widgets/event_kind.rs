@@ -1,9 +1,8 @@
 //! The categories of events, with their icons.
 
 use ha_lab_sim::{Event, Status};
-use ha_lab_systems::ha::Impact;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::ha::{Ha, service};
+use ha_lab_systems::ha::{Ha, Impact, service};
 
 use crate::widgets::icons::Icon;
 

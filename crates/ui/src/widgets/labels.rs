@@ -2,7 +2,7 @@
 
 use ha_lab_systems::ha::pool::Strategy;
 use ha_lab_text::{ClusterTexts, PoolOptions};
-use ha_lab_view::stage::card::cluster::ShardRole;
+use ha_lab_view::families::cluster::cards::ShardRole;
 
 /// Returns the CSS class and the label for a worker's role in a shard.
 pub fn shard_role(w: &'static ClusterTexts, role: ShardRole) -> (&'static str, &'static str) {

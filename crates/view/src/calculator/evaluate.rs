@@ -173,8 +173,8 @@ impl Form {
 
 #[cfg(test)]
 mod tests {
+    use crate::text::evaluate::example;
     use ha_lab_text::Lang;
-    use ha_lab_text::calculator::evaluate::example;
 
     use super::*;
 

@@ -2,11 +2,11 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Decision, Manager, MasterStandby, Scenario, Setup, Zookeeper, read};
-use ha_lab_text::stage::manager;
+use ha_lab_text::families::cluster::manager;
 use ha_lab_text::{Lang, edit};
 
 use super::Edit;
-use crate::stage::manager::{ManagerProduct, product};
+use crate::families::cluster::manager::{ManagerProduct, product};
 
 fn manager_of(scenario: &mut Scenario) -> Option<&mut Manager> {
     match &mut scenario.system {

@@ -1,8 +1,9 @@
 //! The list of the families of systems, with what each draws. The page fetches that code on demand.
 
-mod cluster;
+pub mod cluster;
+pub(crate) mod kubernetes;
 pub mod paper_raft;
-mod service;
+pub mod service;
 
 use ha_lab_engine::explain::Situation;
 use ha_lab_engine::player::Player;
@@ -10,19 +11,19 @@ use ha_lab_engine::scenario::Scenario;
 use ha_lab_engine::sequence::Options;
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::{Config, Family, Ha, Layout};
-use ha_lab_text::stage::manager::ShardNews;
+use ha_lab_text::families::cluster::manager::ShardNews;
 use ha_lab_text::{Lang, Names, NodeActivity};
 use serde::{Deserialize, Serialize};
 
+use self::cluster::lock::Lock;
 pub use self::later::conditions;
 pub(crate) use self::later::*;
+use self::service::stage::{Condition, Moving, Plan, ServiceStage};
 use crate::drawing::geometry::Path;
 use crate::export::figure::FigureOptions;
 use crate::guide::thumbnail::Thumbnail;
 use crate::sequence::Figure;
 use crate::stage::layout::{Placement, StageLayout, StageOptions};
-use crate::stage::lock::Lock;
-use crate::stage::service::{Condition, Moving, Plan, ServiceStage};
 use crate::stage::waiting::Waiting;
 use crate::stage::{Card, Picture, Subset, View};
 
@@ -126,9 +127,10 @@ pub fn install() {
 }
 
 mod later {
+    use self::cluster::lock;
+    use self::service::stage as service;
     #[allow(clippy::wildcard_imports, reason = "it is a part of this list")]
     use super::*;
-    use crate::stage::{lock, service};
 
     ha_lab_systems::on_demand! {
         pub(super) fn stage(family: Family) -> &'static dyn Stage = |family| match family {

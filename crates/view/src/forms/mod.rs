@@ -1,16 +1,12 @@
 //! What the user fills in: the settings, actions, numbers and the scenario as text.
 
 pub mod actions;
-pub(crate) mod cluster;
-pub(crate) mod kubernetes;
 pub(crate) mod machines;
 pub mod number_input;
 pub mod outage_interval;
 pub mod pasted;
 mod persistence;
-pub(crate) mod pool;
 pub mod scenario_text;
 pub(crate) mod schedule;
-pub(crate) mod service;
 pub mod settings;
 pub(crate) mod targets;

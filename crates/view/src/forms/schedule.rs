@@ -289,7 +289,7 @@ pub(crate) fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> 
 fn shard(form: &mut Form, at: &str, lang: Lang) -> String {
     let shards = form.value("/system/cluster/data/workers/shards").as_u64().unwrap_or(1) as u8;
     let current = form.value(at);
-    let shard_name = |shard| ha_lab_text::stage::cluster::shard(lang, shard);
+    let shard_name = |shard| ha_lab_text::families::cluster::cards::shard(lang, shard);
     let choice = |name: String, contents| Choice { group: "", name: name.into(), explain: "", contents };
     let mut choices: Vec<Choice> = (0..shards).map(|number| choice(shard_name(number), json!(number))).collect();
     if let Some(number) = current.as_u64().filter(|number| *number >= u64::from(shards)) {

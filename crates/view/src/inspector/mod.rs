@@ -1,9 +1,7 @@
 //! The views of the side panel: the space-time diagram, state machines, the log and the facts about a tier.
 
-mod kubernetes;
 pub mod log_folding;
 pub mod selection;
 pub mod spacetime;
 pub mod state_diagram;
 pub mod state_machine;
-pub mod tier_facts;

@@ -2,7 +2,8 @@
 
 use ha_lab_engine::scenario::{Drawing, StagePart, Target};
 use ha_lab_sim::MachineId;
-use ha_lab_text::stage::{drawing, manager};
+use ha_lab_text::families::cluster::manager;
+use ha_lab_text::stage::drawing;
 
 use super::Declaration;
 use crate::drawing::geometry::Rect;
@@ -55,7 +56,7 @@ pub fn picks(view: View, chosen: &Drawing) -> Vec<Pick> {
 
 /// Returns the parts that a system's picture has.
 pub fn parts(config: &ha_lab_systems::ha::Config) -> Vec<StagePart> {
-    let rows = crate::stage::manager::sections(config).map(|(part, _)| part);
+    let rows = crate::families::cluster::manager::sections(config).map(|(part, _)| part);
     let has = |part: &StagePart| match part {
         StagePart::ManagerServers => true,
         StagePart::Shards | StagePart::Copies => config.shards() > 1,

@@ -6,10 +6,10 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Config;
 use ha_lab_text::{Lang, Names};
 
+use crate::families::service::stage::GaugeChoice;
 use crate::stage::card::node::Health;
 use crate::stage::layout::scaling::{Zoom, fit_stage};
 use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
-use crate::stage::service::GaugeChoice;
 use crate::stage::{Card, View};
 
 /// The space for the stage on a lesson's page: in a window of 1366×768, and on a phone.

@@ -6,8 +6,8 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::Cause;
 use ha_lab_text::Lang;
 use ha_lab_text::analysis::why::wait_label;
+use ha_lab_text::families::cluster::manager::{has_owners, step_of_shard};
 use ha_lab_text::playback::caption::Step;
-use ha_lab_text::stage::manager::{has_owners, step_of_shard};
 
 /// The colours of the phases, as CSS custom properties.
 const COLOURS: [&str; 7] = ["--p0", "--p1", "--p2", "--p3", "--p4", "--p5", "--p6"];

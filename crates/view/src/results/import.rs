@@ -1,9 +1,10 @@
 //! The report of an import as lists and sentences, for the page, the terminal and Markdown.
 
+use crate::text::import as i18n;
+use crate::text::import::{ImportTexts, evidence};
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_import::{Connection, Import, Note, Reason, ScopeNote, Status};
 use ha_lab_text::Lang;
-use ha_lab_text::results::import::{self as i18n, evidence};
 
 /// A titled table.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +19,7 @@ pub struct List {
 
 /// Returns the settings that were used, assumed and not modelled. Values that a file tried to set lead the assumed ones.
 pub fn lists(lang: Lang, import: &Import) -> [List; 3] {
-    let t = lang.import();
+    let t = ImportTexts::of(lang);
     let used = import.used.iter();
     let used =
         used.map(|row| vec![row.product.title.clone(), row.setting.clone(), row.value.clone(), row.place.to_string()]);
@@ -37,7 +38,7 @@ pub fn lists(lang: Lang, import: &Import) -> [List; 3] {
 
 /// Returns the [`lists`], with that of the unconfirmed settings after the used ones if there are any.
 pub fn all_lists(lang: Lang, import: &Import) -> Vec<List> {
-    let (t, own) = (lang.import(), evidence::fixed(lang));
+    let (t, own) = (ImportTexts::of(lang), evidence::fixed(lang));
     let rows = import.unconfirmed.iter().map(|row| {
         let value = row.value.as_deref().unwrap_or(if row.is_simulated { own.simulated } else { own.left_out });
         vec![row.product.title.clone(), row.setting.clone(), value.to_owned(), evidence::reason(lang, row)]
@@ -79,7 +80,7 @@ pub fn notes(lang: Lang, import: &Import) -> Vec<String> {
 pub fn problems(lang: Lang, import: &Import) -> Vec<String> {
     let defect = |defect| {
         let (title, text) = (i18n::defects::title(lang, defect), i18n::defects::explanation(lang, defect));
-        ha_lab_text::analysis::review::labelled(lang, &title, &text)
+        crate::text::review::labelled(lang, &title, &text)
     };
     import.defects.iter().map(defect).collect()
 }

@@ -1,16 +1,17 @@
 //! The results of the search for weak spots, as a table with a summary, and as marks on the stage.
 
+use crate::text::{series, weak_spots as i18n};
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::{Action, Run, Scenario, Text};
 use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_study::faults::{FaultRun, Outcome, Row, has_verdict, healthy, recovery_timeout_us, single_failures};
 use ha_lab_systems::ha::ingress::Ingress;
-use ha_lab_text::results::{series, weak_spots as i18n};
 use ha_lab_text::{Lang, Names, count, duration};
 
 use crate::drawing::geometry::Point;
 use crate::stage::layout::{AreaKind, StageLayout};
+use crate::text::weak_spots::FaultTexts;
 
 /// How long before its fault a replay opens.
 pub(crate) const LEAD_US: u64 = 2_000_000;
@@ -23,7 +24,7 @@ pub type Cells = [String; 5];
 
 /// Returns the table's headings.
 pub fn headings(lang: Lang) -> [&'static str; 5] {
-    let t = lang.faults();
+    let t = FaultTexts::of(lang);
     [t.failure, t.result, t.downtime, t.failed_requests, t.lost_writes]
 }
 
@@ -138,7 +139,7 @@ pub fn verdict_name(rows: &[Row]) -> &'static str {
 
 /// Returns the notes on how the results are measured.
 pub fn notes(lang: Lang, scenario: &Scenario, seeds: u64) -> Vec<String> {
-    let t = lang.faults();
+    let t = FaultTexts::of(lang);
     let method = i18n::method(lang, seeds, recovery_timeout_us(&healthy(scenario)));
     let has_managed_ingress = scenario.ingress.as_ref().and_then(Ingress::traffic_manager).is_some();
     let optional = [(has_managed_ingress, t.managed_ingress), (scenario.layout().operator.is_some(), t.operator)];

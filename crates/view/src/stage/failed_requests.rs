@@ -95,7 +95,7 @@ fn error_of(player: &Player, node: MachineId, answer: Kind) -> Failure {
         Failure::NotMaster
     } else if machine.process().is_some_and(Node::is_gray) {
         Failure::Error
-    } else if crate::stage::card::pool::workers(player.world())
+    } else if crate::families::service::pool_cards::workers(player.world())
         .iter()
         .any(|worker| worker.machine == node && worker.queued > 0)
     {

@@ -62,7 +62,7 @@ pub fn of_cards(player: &Player, stage: &StageLayout, lang: Lang) -> Vec<Key> {
     let (world, t) = (player.world(), say::texts(lang));
     let timer = timer(world, lang).filter(|_| stage.subset.cards != Cards::Lock);
     let mut keys: Vec<Key> = timer.map(|text| key(BAR, "--up", text, true)).into_iter().collect();
-    let servers = stage.service.as_deref().map_or_default(super::service::ServiceStage::with_workers);
+    let servers = stage.service.as_deref().map_or_default(crate::families::service::stage::ServiceStage::with_workers);
     let queued: Vec<_> = servers.iter().flat_map(|server| queue_colours(world, *server)).collect();
     // A pod shows its workers only with a label, or with a queue.
     keys.extend(

@@ -132,7 +132,7 @@ pub struct Mark {
 }
 
 /// Returns the mark for a message. A request's `count` is its attempt number.
-pub(super) fn mark_of(brief: &Brief) -> Mark {
+pub(crate) fn mark_of(brief: &Brief) -> Mark {
     let is_retry = brief.is_retry();
     if is_retry { Mark { tint: Tint::Retry, ..mark(brief.kind) } } else { mark(brief.kind) }
 }

@@ -42,7 +42,7 @@ pub fn nearest(
     point: Point,
     radius: f64,
 ) -> Option<(Flight, Point)> {
-    let is_hidden = super::manager::hidden_messages(player, plan);
+    let is_hidden = crate::families::cluster::manager::hidden_messages(player, plan);
     let nearest = |marks: &mut dyn Iterator<Item = (Flight, Point)>| {
         marks
             .filter(|(flight, at)| at.distance(point) <= radius && !is_hidden(flight))

@@ -5,11 +5,11 @@ use ha_lab_engine::scenario::StagePart;
 use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, Names};
 
-use super::service::{GaugeChoice, Tiers};
 use super::waiting::Waiting;
 use super::{Card, Wire, database, reduced};
 use crate::drawing::geometry::{Point, Rect};
 use crate::families;
+use crate::families::service::stage::{GaugeChoice, Tiers};
 use crate::stage::card::text::CardFormatter;
 use crate::stage::layout::{Density, StageLayout};
 
@@ -86,11 +86,11 @@ impl<'a> View<'a> {
         picture
     }
 
-    pub(super) fn shows(self, part: StagePart) -> bool {
+    pub(crate) fn shows(self, part: StagePart) -> bool {
         self.stage.subset.shows(part)
     }
 
-    pub(super) fn formatter(self) -> CardFormatter<'a> {
+    pub(crate) fn formatter(self) -> CardFormatter<'a> {
         CardFormatter { world: self.player.world(), names: self.names, lang: self.lang, density: self.density }
     }
 }

@@ -8,8 +8,8 @@ use ha_lab_engine::scenario::{Cards, Drawing, StagePart};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Layout;
 
-use super::lock::Lock;
-use super::manager::sections;
+use crate::families::cluster::lock::Lock;
+use crate::families::cluster::manager::sections;
 
 /// What a lock's picture leaves out by itself.
 const BESIDE_LOCK: [StagePart; 3] = [StagePart::ManagerServers, StagePart::Leases, StagePart::Shards];
@@ -20,11 +20,11 @@ pub struct Subset {
     /// The machines that are left out. The manager's servers are among them only if its whole box is.
     pub(crate) hidden: Vec<MachineId>,
     parts: Vec<StagePart>,
-    pub(super) cards: Cards,
+    pub(crate) cards: Cards,
     /// Whether the links have labels and arrowheads.
     pub(crate) has_labels: bool,
     /// The contenders in the order of their queue, if the picture is of a lock that has one.
-    pub(super) queue: Option<Vec<MachineId>>,
+    pub(crate) queue: Option<Vec<MachineId>>,
 }
 
 impl Subset {

@@ -32,17 +32,17 @@ impl Waiting {
 }
 
 /// The pairs of machines on the chain.
-pub(super) struct WaitingLinks(Vec<(MachineId, MachineId)>);
+pub(crate) struct WaitingLinks(Vec<(MachineId, MachineId)>);
 
 impl WaitingLinks {
     /// The least stroke width of such a link, so that colour isn't its only sign.
-    pub(super) const WIDTH: f64 = 3.5;
+    pub(crate) const WIDTH: f64 = 3.5;
 
-    pub(super) fn of(player: &Player, waiting: Option<&Waiting>) -> Self {
+    pub(crate) fn of(player: &Player, waiting: Option<&Waiting>) -> Self {
         Self(waiting.map_or_default(|waiting| waiting.chain.links(player.run())))
     }
 
-    pub(super) fn has(&self, link: &Link) -> bool {
+    pub(crate) fn has(&self, link: &Link) -> bool {
         link.pairs.iter().any(|&(a, b)| self.0.contains(&(a, b)) || self.0.contains(&(b, a)))
     }
 }

@@ -71,7 +71,7 @@ impl WireState {
 }
 
 /// Returns the state of an intact link, if it joins a master and its standby.
-pub(super) fn replication_state(world: &World<Ha>, (a, b): (MachineId, MachineId)) -> Option<WireState> {
+pub(crate) fn replication_state(world: &World<Ha>, (a, b): (MachineId, MachineId)) -> Option<WireState> {
     let mode =
         replication(world, a, b).or_else(|| replication(world, b, a)).filter(|_| world.config().shards() == 1)?;
     Some(if mode == ReplicationMode::Async { WireState::Asynchronous } else { WireState::Synchronous })

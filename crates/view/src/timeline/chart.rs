@@ -382,7 +382,8 @@ mod tests {
         assert!(between(&chart, 0, 20_000).all(|column| (46.0..54.0).contains(&column.height())), "{chart:?}");
         assert!(between(&chart, 20_000, 40_000).all(|column| (143.0..157.0).contains(&column.height())), "{chart:?}");
         let clients = &player.run().layout().clients;
-        let (rate, _) = crate::inspector::tier_facts::steady_calls(&player, &|counts| counts.calls_from(clients));
+        let (rate, _) =
+            crate::families::service::tier_facts::steady_calls(&player, &|counts| counts.calls_from(clients));
         assert!((143..157).contains(&rate), "{rate}");
     }
 

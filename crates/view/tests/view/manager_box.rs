@@ -6,12 +6,12 @@ use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::edit::Change;
 use ha_lab_view::edit::manager::{switch_manager, with_other_manager};
+use ha_lab_view::families::cluster::manager::{ManagerProduct, product};
+use ha_lab_view::families::service::stage::GaugeChoice;
 use ha_lab_view::playback::narration::Narration;
 use ha_lab_view::stage::card::Inset;
 use ha_lab_view::stage::layout::scaling::{Zoom, fit_stage};
 use ha_lab_view::stage::layout::{RouterKind, StageLayout, StageOptions};
-use ha_lab_view::stage::manager::{ManagerProduct, product};
-use ha_lab_view::stage::service::GaugeChoice;
 use ha_lab_view::stage::{Paths, View};
 
 const LAPTOP: (f64, f64) = (1366.0, 430.0);

@@ -10,7 +10,7 @@ use ha_lab_systems::ha::manager::tree::Change;
 use ha_lab_systems::ha::note;
 use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::stage::manager::{Record, Row, Status};
+use ha_lab_view::families::cluster::manager::{Record, Row, Status};
 
 const SYSTEMS: [&str; 7] = [
     "scenario: worker-crash",

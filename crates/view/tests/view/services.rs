@@ -10,11 +10,11 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service;
 use ha_lab_text::playback::explain::explanation;
 use ha_lab_text::{Lang, Names};
+use ha_lab_view::families::service::tier_facts::{MachineFacts, tier_rows};
 use ha_lab_view::forms::actions;
 use ha_lab_view::inspector::log_folding::fold;
 use ha_lab_view::inspector::state_diagram::State;
 use ha_lab_view::inspector::state_machine::StateMachine;
-use ha_lab_view::inspector::tier_facts::{MachineFacts, tier_rows};
 use ha_lab_view::playback::narration::Narration;
 
 use crate::why::why;

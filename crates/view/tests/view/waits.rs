@@ -9,7 +9,7 @@ use ha_lab_systems::measure::Cause;
 use ha_lab_text::analysis::why::causes::{cause, repair};
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::analysis::why::Answer;
-use ha_lab_view::inspector::tier_facts::tier_rows;
+use ha_lab_view::families::service::tier_facts::tier_rows;
 use ha_lab_view::playback::narration::Narration;
 use ha_lab_view::results::breakdown::Breakdown;
 use ha_lab_view::stage::layout::{RouterKind, StageLayout};

@@ -8,9 +8,10 @@ use ha_lab_study::choose::{
     Shortfall, Verdict, sizings,
 };
 use ha_lab_text::calculator;
-use ha_lab_text::calculator::choose as say;
-use ha_lab_text::calculator::evaluate::percent;
 use ha_lab_theory::{Share, complement};
+use ha_lab_view::text::choose as say;
+use ha_lab_view::text::choose::ChooseTexts;
+use ha_lab_view::text::evaluate::percent;
 use serde_json::{Value as Json, json};
 
 use crate::error::Error;
@@ -157,7 +158,7 @@ fn to_json(recommendation: &Recommendation, requirements: &Requirements) -> Json
             "weak_point": say::weak(lang(), verdict.weak),
             "note": say::note(lang(), verdict.design, requirements),
         })).collect::<Vec<_>>(),
-        "assumptions": [lang().choose().premises, lang().choose().year_explain],
+        "assumptions": [ChooseTexts::of(lang()).premises, ChooseTexts::of(lang()).year_explain],
         "backwards": sizings(requirements.objective, requirements.rates).iter().map(|sizing| json!({
             "copies": sizing.copies, "by_majority": sizing.by_majority, "longest_failover_s": sizing.failover_s,
         })).collect::<Vec<_>>(),
@@ -171,7 +172,7 @@ fn replication_json(replication: Replication) -> Json {
 }
 
 fn print(recommendation: &Recommendation, requirements: &Requirements, out: &mut impl Write) -> io::Result<()> {
-    let texts = lang().choose();
+    let texts = ChooseTexts::of(lang());
     if recommendation.fits.is_empty() {
         writeln!(out, "{}", texts.none)?;
     } else {
@@ -202,7 +203,7 @@ fn print(recommendation: &Recommendation, requirements: &Requirements, out: &mut
 }
 
 fn print_design(verdict: &Verdict, requirements: &Requirements, out: &mut impl Write) -> io::Result<()> {
-    let texts = lang().choose();
+    let texts = ChooseTexts::of(lang());
     writeln!(out, "\n  {}", say::design(lang(), verdict.design))?;
     let mut rows = say::results(lang(), verdict);
     rows.push((texts.weak, say::weak(lang(), verdict.weak)));

@@ -9,8 +9,9 @@ use ha_lab_study::evaluate::{
 };
 use ha_lab_study::limits;
 use ha_lab_text::calculator;
-use ha_lab_text::calculator::evaluate as say;
 use ha_lab_theory::explore::Budget;
+use ha_lab_view::text::evaluate as say;
+use ha_lab_view::text::evaluate::EvaluateTexts;
 use serde_json::{Value as Json, json};
 
 use crate::error::Error;
@@ -296,7 +297,7 @@ fn print_alerts(alerts: &[Alert], evaluation: Option<&Evaluation>, out: &mut imp
                 evaluation.outages.iter().filter(|outage| outage.alert.is_some_and(|(alert, _)| alert == index));
             tr!("; the first for {}", "；最先触发：{}", say::outages(lang(), first.count(), evaluation.outages.len()))
         };
-        let kind = if alert.pages { lang().evaluate().pages } else { lang().evaluate().ticket };
+        let kind = if alert.pages { EvaluateTexts::of(lang()).pages } else { EvaluateTexts::of(lang()).ticket };
         writeln!(
             out,
             "  {} {} {} {kind}{}",
@@ -330,7 +331,7 @@ fn print(name: &str, evaluation: &Evaluation, budget: &Budget, out: &mut impl Wr
     if let Some(felt) = &evaluation.felt {
         heading(out, pick("users", "用户"), &say::felt(lang(), felt).join(pick(" ", "")))?;
         if let Some(availability) = felt.availability {
-            row(out, "", &tr!("{}: {}", "{}：{}", lang().evaluate().felt, say::percent(lang(), availability)))?;
+            row(out, "", &tr!("{}: {}", "{}：{}", EvaluateTexts::of(lang()).felt, say::percent(lang(), availability)))?;
         }
     }
     if !evaluation.remarks.is_empty() {
@@ -409,7 +410,7 @@ fn print_advice(evaluation: &Evaluation, out: &mut impl Write) -> io::Result<()>
         pick("run it here first, then cause it in your system", "先在这里模拟，再到你的系统中演练"),
     )?;
     for test in &evaluation.tests {
-        let cause = say::shorten(test.cause.as_deref().unwrap_or(lang().evaluate().always), 160);
+        let cause = say::shorten(test.cause.as_deref().unwrap_or(EvaluateTexts::of(lang()).always), 160);
         writeln!(out, "  halab run {:22} {cause}", test.scenario)?;
     }
     Ok(())

@@ -6,8 +6,9 @@ use std::process::ExitCode;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_study::faults::{self, FaultRun, MAX_SEEDS, Row, SEEDS};
 use ha_lab_text::Names;
-use ha_lab_text::results::weak_spots as i18n;
 use ha_lab_view::results::weak_spots;
+use ha_lab_view::text::weak_spots as i18n;
+use ha_lab_view::text::weak_spots::FaultTexts;
 use serde_json::{Value, json};
 
 use super::SCENARIO_HELP;
@@ -126,7 +127,7 @@ impl Report<'_> {
             let align = |column: usize| if column < 2 { left } else { right }(&cells[column], widths[column]);
             writeln!(out, "{}", (0..cells.len()).map(align).collect::<Vec<_>>().join("  "))?;
         }
-        writeln!(out, "\n{}\n{}", lang().faults().definition, lang().faults().weighted)?;
+        writeln!(out, "\n{}\n{}", FaultTexts::of(lang()).definition, FaultTexts::of(lang()).weighted)?;
         for note in weak_spots::notes(lang(), self.scenario, self.args.seeds) {
             writeln!(out, "{}", self.reword(&note))?;
         }

@@ -9,8 +9,9 @@ use ha_lab_engine::scenario::{to_value, to_yaml};
 use ha_lab_import::limits::MAX_FILES;
 use ha_lab_import::{Connection, CountSource, Import, NodeCount, Options, Place, Status};
 use ha_lab_text::Lang;
-use ha_lab_text::results::import as i18n;
 use ha_lab_view::results::import::{all_lists, choices, confirmed_connections, notes, open_connections};
+use ha_lab_view::text::import as i18n;
+use ha_lab_view::text::import::ImportTexts;
 use serde_json::{Value, json};
 
 use crate::configuration;
@@ -180,7 +181,7 @@ fn print_report(imported: &Import, out: &mut impl Write) -> io::Result<()> {
             writeln!(out, "  {}", cells.join("  ").trim_end())?;
         }
         if list.rows.is_empty() {
-            writeln!(out, "  {}", lang().import().none)?;
+            writeln!(out, "  {}", ImportTexts::of(lang()).none)?;
         }
         writeln!(out)?;
     }

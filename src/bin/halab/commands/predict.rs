@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use ha_lab_study::predict::{Prediction, Rates, utilization};
 use ha_lab_text::Lang;
-use ha_lab_text::results::series;
+use ha_lab_view::text::series;
 use serde_json::json;
 
 use super::SCENARIO_HELP;
@@ -14,8 +14,7 @@ use crate::error::Error;
 use crate::language::tr;
 use crate::output::{write_json, write_reworded};
 use crate::overrides::Overrides;
-use crate::prediction;
-use crate::values;
+use crate::{prediction, values};
 
 /// Predict a scenario's results from theory, without simulating it
 ///

@@ -16,6 +16,7 @@ use ha_lab_study::years::{
 };
 use ha_lab_text as i18n;
 use ha_lab_typed::{Decimal, Quantity};
+use ha_lab_view::text::series;
 use serde_json::Value as Json;
 
 use self::summary::{Exact, Summary, by_independent_years};
@@ -235,7 +236,7 @@ fn model_of_scenario(args: &Args, scenario: &Scenario, name: &str, threads: usiz
     let model = system_model_of(scenario, &measured, assumed);
     model.check().map_err(|error| Error::SystemModel { name: name.to_owned(), problems: error.text() })?;
     if assumed.all_fail {
-        i18n::results::series::notes(lang(), scenario).into_iter().for_each(note);
+        series::notes(lang(), scenario).into_iter().for_each(note);
     }
     failure_notes(scenario, &assumed).into_iter().for_each(note);
     Ok(model)

@@ -17,8 +17,8 @@ use crate::explain::defects::pool_overload;
 use crate::explain::history::{before, events_after, harmed_since};
 use crate::explain::quorum::running;
 use crate::explain::roles::{hold, lacks_master, with_role};
-use crate::explain::tiers::overload_of_pool;
 use crate::explain::{Belief, Condition, ConditionKind, FailurePoint, Place, can_communicate, configuration};
+use crate::families::service::explain::overload_of_pool;
 use crate::player::Player;
 
 /// The least packet loss of a whole network that is given as a reason.

@@ -21,7 +21,7 @@ impl Run {
     }
 
     /// Returns the commands that make the machines apply a setting. One that is down reads it when it starts.
-    pub(super) fn setting_commands(
+    pub(crate) fn setting_commands(
         &self,
         setting: Setting,
         value: SettingValue,
@@ -44,7 +44,7 @@ impl Run {
     }
 
     /// Returns the commands after which the first `count` app servers get requests.
-    pub(super) fn scaling_commands(&self, count: usize) -> Result<Vec<Fault<Ha>>, ActionError> {
+    pub(crate) fn scaling_commands(&self, count: usize) -> Result<Vec<Fault<Ha>>, ActionError> {
         let (layout, apps) = (self.layout(), self.layout().machines_of(Tier::Apps));
         if count > self.max_apps() {
             return Err(ActionError::TooManyApps(self.max_apps()));

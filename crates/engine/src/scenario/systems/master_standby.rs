@@ -12,8 +12,8 @@ use super::super::rules::Checker;
 use super::super::to_value;
 use super::{
     Clients, Jvm, LeaseConfig, Manager, NodeOption, ProcessConfig, Redundancy, Surroundings, System, Target, Theory,
-    cluster,
 };
+use crate::families::cluster::system as cluster;
 
 impl System for MasterStandby {
     fn shape(&self) -> Shape {
@@ -233,7 +233,7 @@ fn votes(options: &MasterStandby, nodes: u8) -> u8 {
 }
 
 /// Returns the data nodes' configuration for these options.
-pub(super) fn nodes(options: MasterStandby) -> NodeConfig {
+pub(crate) fn nodes(options: MasterStandby) -> NodeConfig {
     let mut nodes = options;
     if nodes.replication.mode == ReplicationMode::SharedStorage {
         // As with asynchronous replication, the standbys don't hold a write when it is acknowledged.

@@ -4,12 +4,10 @@
 //! machine layout, process configuration and validation. Other code uses that trait or the [`Shape`] instead of
 //! matching on the architecture.
 
-mod cluster;
-mod master_standby;
-mod pool;
+pub(crate) mod master_standby;
 mod single_node;
-mod stateless;
 
+pub use crate::families::kubernetes::stateless::Stateless;
 use ha_lab_sim::WorldSpec;
 use ha_lab_systems::ha::config::{ClientConfig as Clients, MasterStandby, NodeConfig, SystemKind};
 use ha_lab_systems::ha::inspect::short_name;
@@ -20,7 +18,6 @@ use ha_lab_systems::ha::pool::PoolConfig as Pool;
 use ha_lab_systems::ha::{Ha, Layout, Part, Shape, limits};
 use serde::{Deserialize, Serialize};
 pub use single_node::SingleNode;
-pub use stateless::Stateless;
 
 use super::action::Target;
 use super::document::Scenario;
@@ -254,7 +251,7 @@ pub(crate) struct Surroundings {
 
 impl Surroundings {
     /// Returns a layout with `data` data nodes and no witness, fencing device or operator.
-    fn nodes(self, data: usize) -> Layout {
+    pub(crate) fn nodes(self, data: usize) -> Layout {
         self.with_helpers(data, false, false, false)
     }
 

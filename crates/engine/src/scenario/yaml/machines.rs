@@ -72,7 +72,7 @@ struct Group {
 }
 
 /// Ignores case and separators, so that `old_master` is "Old master".
-pub(super) fn normalized(name: &str) -> String {
+pub(crate) fn normalized(name: &str) -> String {
     name.chars().filter(|ch| !ch.is_whitespace() && !"_-".contains(*ch)).flat_map(char::to_lowercase).collect()
 }
 

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::scenario::Scenario;
 
-pub(super) type Names = &'static [&'static str];
+pub(crate) type Names = &'static [&'static str];
 
 /// The type of a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,7 +47,7 @@ pub(super) fn type_of(path: &Path) -> Type {
 }
 
 /// Returns the fields of the object at `path`, or the variants of the choice.
-pub(super) fn names_in(path: &Path) -> Names {
+pub(crate) fn names_in(path: &Path) -> Names {
     match error_of(path, json!({ "\0": Value::Null })).map(|problem| problem.kind) {
         Some(SchemaError::UnknownField(names) | SchemaError::UnknownVariant(names)) => names,
         _ => &[],

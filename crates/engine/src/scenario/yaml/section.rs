@@ -120,7 +120,9 @@ impl Section {
             };
             for field in fields {
                 let alias = ALIASES.iter().find(|(_, known)| known == field);
-                let name = alias.map(|(alias, _)| *alias).or_else(|| super::kubernetes::name_of(&object, field));
+                let name = alias
+                    .map(|(alias, _)| *alias)
+                    .or_else(|| crate::families::kubernetes::yaml::name_of(&object, field));
                 options.push((name.unwrap_or_else(|| short_key(field, fields)), object.key(field)));
             }
         }

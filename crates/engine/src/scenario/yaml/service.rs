@@ -3,21 +3,19 @@
 use ha_lab_typed::Path;
 use ha_lab_typed::json::shorten;
 use ha_lab_typed::yaml::{Content, Entry, Node};
-use serde_json::Value;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::balancer_product::{load_balancer_named, load_balancers};
 use super::compile::{Compiler, Keys, top_level_name};
-use super::kubernetes::{self, deployment_field};
 use super::mistake::{MistakeKind, Noun, Wanted, summary};
 use super::rate::{Rate, Workload};
 use super::section::{INGRESSES, SERVICE_TIERS, Section, places_of};
 use super::tier::Nodes;
-use super::values::keys_at;
-use super::values::{field_named, is_off};
-use crate::scenario::Setup;
+use super::values::{field_named, is_off, keys_at};
+use crate::families::kubernetes::yaml as kubernetes;
+use crate::families::kubernetes::yaml::deployment_field;
 use crate::scenario::products::Product;
-use crate::scenario::{Latency, Scenario, Supervisor, to_value};
+use crate::scenario::{Latency, Scenario, Setup, Supervisor, to_value};
 
 /// The latency between the machines of a service.
 pub(super) const LAN: Latency = Latency { lo_us: 200, hi_us: 500 };

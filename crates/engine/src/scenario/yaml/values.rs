@@ -6,11 +6,11 @@ use serde_json::{Map, Value, json};
 
 use super::compile::Compiler;
 use super::event;
-use super::kubernetes;
 use super::machines::normalized;
 use super::mistake::{MistakeKind, Noun, Unsupported, Wanted, summary};
 use super::schema::{Names, Type, is_optional, names_in, type_of, when_on};
 use super::units::{Unit, field_of, short_key, without_unit};
+use crate::families::kubernetes::yaml as kubernetes;
 use crate::scenario::to_value;
 
 /// The usual terms for fields that have other names in JSON.

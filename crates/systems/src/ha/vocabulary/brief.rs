@@ -6,11 +6,10 @@ pub use detail::{CommandKind, Detail};
 use ha_lab_sim::{MessageBrief, StableHash};
 use serde::Serialize;
 
-use crate::ha::group_replication;
 use crate::ha::patroni::Call;
+use crate::ha::{group_replication, script, sentinel};
 
 use crate::ha::message::{Answer, Message, OpKind, Refusal};
-use crate::ha::{script, sentinel};
 
 /// A message summary for the trace and the visualization.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]

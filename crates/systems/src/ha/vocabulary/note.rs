@@ -7,11 +7,10 @@
 use ha_lab_sim::{MachineId, Micros, StableHash};
 use serde::Serialize;
 
-use crate::ha::group_replication;
 use crate::ha::limits::Limit;
 use crate::ha::manager::{raft, registry, zab};
 use crate::ha::message::{InSync, OpKind, Pos, Refusal, RequestId};
-use crate::ha::{sentinel, service};
+use crate::ha::{group_replication, sentinel, service};
 
 /// How a request ended for its client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]

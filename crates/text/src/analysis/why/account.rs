@@ -8,10 +8,10 @@ use ha_lab_systems::ha::service::Failure;
 use ha_lab_systems::measure::{Degradation, Ending, Level, ServiceStatus};
 
 use super::chain;
+use crate::families::cluster::cards::shards;
 use crate::families::kubernetes;
 use crate::playback::explain::{list, master_word};
 use crate::results::status;
-use crate::stage::cluster::shards;
 use crate::stage::tiers;
 use crate::{Lang, Names, count, duration, length};
 

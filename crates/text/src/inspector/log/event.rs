@@ -1,12 +1,11 @@
 //! Log messages for the events of a trace.
 
 use ha_lab_sim::{CloseReason, Event, Loss, Status};
-use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::kubernetes;
 use ha_lab_systems::ha::manager::registry;
 use ha_lab_systems::ha::note::{FencedBy, Note, Stale};
+use ha_lab_systems::ha::{Ha, kubernetes};
 
-use crate::stage::cluster;
+use crate::families::cluster::cards as cluster;
 use crate::{Lang, Names, clock, fault, message_between, note, timer_among};
 
 /// Returns an event's log message, which ends with a full stop.

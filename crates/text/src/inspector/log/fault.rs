@@ -1,7 +1,6 @@
 //! Labels and log messages for faults, repairs and operator commands.
 
-use ha_lab_engine::scenario::Action;
-use ha_lab_engine::scenario::Target;
+use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{Fault, MachineId, Origin};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::action::{ANY, TargetsMut};

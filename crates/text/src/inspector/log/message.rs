@@ -1,11 +1,11 @@
 //! Names and descriptions of messages and timers.
 
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::Part;
-use ha_lab_systems::ha::group_replication;
 use ha_lab_systems::ha::message::{Brief, Detail, Kind, Refusal, Timer};
+use ha_lab_systems::ha::{Part, group_replication};
 
-use crate::inspector::log::{ensemble, registry, sentinel};
+use crate::families::cluster::{ensemble, registry};
+use crate::inspector::log::sentinel;
 use crate::stage::tiers;
 use crate::{Lang, Names, Terminology, refusal};
 

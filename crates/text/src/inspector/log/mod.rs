@@ -1,7 +1,6 @@
 //! The log message for each event of a trace, and the names of the faults, messages and roles in it.
 
 pub(crate) mod agent;
-pub(crate) mod ensemble;
 pub(crate) mod event;
 pub(crate) mod fault;
 pub(crate) mod fault_phrases;
@@ -10,6 +9,5 @@ pub(crate) mod message;
 pub(crate) mod note;
 pub mod product_rules;
 pub mod quoted;
-pub(crate) mod registry;
 pub(crate) mod sentinel;
 pub(crate) mod znodes;

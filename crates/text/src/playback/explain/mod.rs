@@ -224,7 +224,9 @@ impl Explainer<'_> {
             };
             causes.extend((!machines.is_empty()).then(|| fault(self.lang, *defect, machines, self.names)));
         }
-        causes.extend(state.pool_overload.map(|load| crate::stage::pool::pressure(self.lang, load).to_owned()));
+        causes.extend(
+            state.pool_overload.map(|load| crate::families::service::pool::pressure(self.lang, load).to_owned()),
+        );
         causes.extend(self.lost(state.lost));
         causes.extend(conditions(ConditionKind::Changed..=ConditionKind::Changed));
         let upcoming = self.forecast(state, complete);
@@ -420,7 +422,8 @@ impl Explainer<'_> {
                 say!(lang, "{reality}, but the manager is still waiting for it.", "{reality}，但集群管理器仍在等待它。")
             }
             Belief::Lease { worker, reality: ActualState::Queued, .. } => {
-                let (name, lease) = (self.name(*worker), crate::inspector::log::registry::lease_term(lang, self.names));
+                let (name, lease) =
+                    (self.name(*worker), crate::families::cluster::registry::lease_term(lang, self.names));
                 say!(
                     lang,
                     "{name} is back, but nobody may take over until its old {lease} expires.",

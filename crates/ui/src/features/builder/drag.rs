@@ -9,7 +9,7 @@ use ha_lab_engine::scenario::Target;
 use ha_lab_sim::MachineId;
 use ha_lab_view::drawing::geometry::{Point, Rect};
 use ha_lab_view::edit::build::Step;
-use ha_lab_view::stage::service::{ServiceStage, ZoneBox};
+use ha_lab_view::families::service::stage::{ServiceStage, ZoneBox};
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 use yew::{Callback, Html, PointerEvent, html};

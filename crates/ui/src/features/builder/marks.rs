@@ -6,7 +6,7 @@ use ha_lab_text::edit::build as text;
 use ha_lab_text::stage::tiers;
 use ha_lab_view::drawing::geometry::Rect;
 use ha_lab_view::edit::build::{Step, machine_to_add, tiers_to_add};
-use ha_lab_view::stage::service::{Cell, ServiceStage};
+use ha_lab_view::families::service::stage::{Cell, ServiceStage};
 use yew::{Html, html};
 
 use super::Msg;

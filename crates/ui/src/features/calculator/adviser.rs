@@ -5,10 +5,11 @@ use ha_lab_study::choose::{
     Verdict, sizings,
 };
 use ha_lab_study::predict::Rates;
-use ha_lab_text::calculator::choose as i18n;
 use ha_lab_text::{Label, calculator};
 use ha_lab_theory::explore::{Basis, Input};
 use ha_lab_view::calculator::{Calculator, Field};
+use ha_lab_view::text::choose as i18n;
+use ha_lab_view::text::choose::ChooseTexts;
 use yew::{Event, Html, html};
 
 use super::{Msg, fields};
@@ -186,7 +187,7 @@ pub fn view(calculator: &Calculator, adviser: &Adviser, lab: &Lab, link: &Link<M
 }
 
 fn questions(calculator: &Calculator, lab: &Lab, requirements: &Requirements, link: &Link<Msg>) -> Html {
-    let (lang, t, w) = (lab.lang(), lab.lang().choose(), lab.lang().numbers());
+    let (lang, t, w) = (lab.lang(), ChooseTexts::of(lab.lang()), lab.lang().numbers());
     let select = |question: Question, id: &'static str, name: &'static str, all: Vec<String>, current: usize| {
         let link = link.clone();
         let onchange =
@@ -226,7 +227,7 @@ fn questions(calculator: &Calculator, lab: &Lab, requirements: &Requirements, li
 }
 
 fn recommendation_view(adviser: &Adviser, lab: &Lab, requirements: &Requirements, link: &Link<Msg>) -> Html {
-    let t = lab.lang().choose();
+    let t = ChooseTexts::of(lab.lang());
     let is_stale = adviser.recommendation.as_ref().is_some_and(|(simulated, _)| simulated != requirements);
     html! {
         <section id="n-result" tabindex="-1" class="c-result">
@@ -256,7 +257,7 @@ fn recommendation_view(adviser: &Adviser, lab: &Lab, requirements: &Requirements
 
 /// Renders a design with its results.
 fn design_card(lab: &Lab, verdict: &Verdict, requirements: &Requirements, link: &Link<Msg>) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().choose());
+    let (lang, t) = (lab.lang(), ChooseTexts::of(lab.lang()));
     let note = i18n::note(lang, verdict.design, requirements);
     let loses_in = verdict.double_fault.filter(|(_, impact)| impact.lost > 0).map(|(fault, _)| fault);
     html! {
@@ -289,7 +290,7 @@ fn design_card(lab: &Lab, verdict: &Verdict, requirements: &Requirements, link: 
 }
 
 fn sizings_card(adviser: &Adviser, lab: &Lab) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().choose());
+    let (lang, t) = (lab.lang(), ChooseTexts::of(lab.lang()));
     html! {
         <section class="n-card wide" data-testid="c-backwards">
             <h2>{ t.backwards }</h2>
@@ -308,7 +309,7 @@ fn sizings_card(adviser: &Adviser, lab: &Lab) -> Html {
 }
 
 fn all_designs(lab: &Lab, recommendation: &Recommendation) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().choose());
+    let (lang, t) = (lab.lang(), ChooseTexts::of(lab.lang()));
     let cell = |impact: Option<FaultImpact>| impact.map_or_else(|| "–".to_owned(), |impact| i18n::seen(lang, impact));
     let double_fault = |verdict: &Verdict| {
         verdict.double_fault.map_or_else(|| "–".to_owned(), |(_, impact)| i18n::double_fault(lang, impact))

@@ -4,12 +4,13 @@ use ha_lab_study::evaluate::{
     Alert, Column, DateOrder, Evaluation, EvaluationError, IncidentFile, Mean, OTHER_STATES, Unit,
 };
 use ha_lab_study::limits;
-use ha_lab_text::calculator::evaluate as i18n;
 use ha_lab_text::{Label, Lang, calculator};
 use ha_lab_typed::{NoText, text_within};
 use ha_lab_view::calculator::evaluate::{DateField, Form};
 use ha_lab_view::calculator::{Calculator, Field};
 use ha_lab_view::drawing::chart::{Cell, bars};
+use ha_lab_view::text::evaluate as i18n;
+use ha_lab_view::text::evaluate::EvaluateTexts;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::{Event, Html, InputEvent, TargetCast as _, html};
 
@@ -90,7 +91,11 @@ pub fn update(form: &mut Form, calculator: &mut Calculator, msg: EvaluateMsg, la
 pub fn announcement(form: &Form, lab: &Lab) -> String {
     form.found().map_or_else(String::new, |evaluation| {
         let colon = colon(lab.lang());
-        format!("{}{colon}{}", lab.lang().evaluate().availability, i18n::percent(lab.lang(), evaluation.availability))
+        format!(
+            "{}{colon}{}",
+            EvaluateTexts::of(lab.lang()).availability,
+            i18n::percent(lab.lang(), evaluation.availability)
+        )
     })
 }
 
@@ -118,7 +123,7 @@ pub fn view(calculator: &Calculator, form: &Form, lab: &Lab, link: &Link<Msg>) -
 }
 
 fn inputs(calculator: &Calculator, form: &Form, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, t, w) = (lab.lang(), lab.lang().evaluate(), lab.lang().numbers());
+    let (lang, t, w) = (lab.lang(), EvaluateTexts::of(lab.lang()), lab.lang().numbers());
     let write = link.clone();
     let oninput = move |event: InputEvent| {
         let area: HtmlTextAreaElement = event.target_unchecked_into();
@@ -180,7 +185,7 @@ fn open_file(file: &web_sys::File, link: Link<Msg>) {
 }
 
 fn date_field(form: &Form, lab: &Lab, field: DateField, link: &Link<Msg>) -> Html {
-    let t = lab.lang().evaluate();
+    let t = EvaluateTexts::of(lab.lang());
     let (id, name) = if field == DateField::From { ("e-from", t.from) } else { ("e-until", t.until) };
     let error = form.is_wrong(field).then_some(t.day_wrong);
     let input = overrides::TextField { id, name, hint: t.day_hint, text: &form.days[field as usize], error };
@@ -188,7 +193,7 @@ fn date_field(form: &Form, lab: &Lab, field: DateField, link: &Link<Msg>) -> Htm
 }
 
 fn services(form: &Form, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang().evaluate();
+    let t = EvaluateTexts::of(lab.lang());
     let services = form.found().map_or(&[][..], |evaluation| &evaluation.services);
     if services.len() < 2 {
         return html! {};
@@ -199,7 +204,7 @@ fn services(form: &Form, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn introduction(lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang().evaluate();
+    let t = EvaluateTexts::of(lab.lang());
     html! {
         <section class="n-card e-first" id="n-result" tabindex="-1">
             <h2>{ t.title }</h2>
@@ -214,7 +219,7 @@ fn introduction(lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders why there is no result. If the list is ambiguous, each interpretation gets a button.
 fn error_card(lab: &Lab, error: &EvaluationError, link: &Link<Msg>) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().evaluate());
+    let (lang, t) = (lab.lang(), EvaluateTexts::of(lab.lang()));
     let readings = if let EvaluationError::Dates { readings, .. } = error { &readings[..] } else { &[] };
     let choices: Vec<_> = match error {
         EvaluationError::AmbiguousColumn { role, candidates } => candidates
@@ -260,7 +265,7 @@ fn error_card(lab: &Lab, error: &EvaluationError, link: &Link<Msg>) -> Html {
 }
 
 fn results(calculator: &Calculator, lab: &Lab, evaluation: &Evaluation, link: &Link<Msg>) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().evaluate());
+    let (lang, t) = (lab.lang(), EvaluateTexts::of(lab.lang()));
     let tile = |name: &'static str, value: String, detail: String, test_id: &'static str| {
         html! {
             <div>
@@ -320,7 +325,7 @@ fn remarks(lab: &Lab, evaluation: &Evaluation) -> Html {
     }
     html! {
         <details class="e-remarks" open={evaluation.lost() > 0} data-testid="e-remarks">
-            <summary>{ lab.lang().evaluate().left_out }{ " (" }{ evaluation.remarks.len() }{ ")" }</summary>
+            <summary>{ EvaluateTexts::of(lab.lang()).left_out }{ " (" }{ evaluation.remarks.len() }{ ")" }</summary>
             <ul>{ for evaluation.remarks.iter().take(MAX_SHOWN).map(|item| html! { <li>{ i18n::remark(lab.lang(), item) }</li> }) }</ul>
         </details>
     }
@@ -328,7 +333,7 @@ fn remarks(lab: &Lab, evaluation: &Evaluation) -> Html {
 
 /// Lists the columns and assumptions that were used. They are always visible, because a wrong one changes every result.
 fn assumptions(lab: &Lab, evaluation: &Evaluation) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().evaluate());
+    let (lang, t) = (lab.lang(), EvaluateTexts::of(lab.lang()));
     html! {
         <div class="e-used" data-testid="e-used">
             <h3>{ t.columns_used }</h3>
@@ -342,7 +347,7 @@ fn assumptions(lab: &Lab, evaluation: &Evaluation) -> Html {
 }
 
 fn improvements(lab: &Lab, evaluation: &Evaluation) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().evaluate());
+    let (lang, t) = (lab.lang(), EvaluateTexts::of(lab.lang()));
     html! {
         <section class="n-card" data-testid="e-help">
             <h2>{ t.help }</h2>
@@ -358,7 +363,7 @@ fn improvements(lab: &Lab, evaluation: &Evaluation) -> Html {
 }
 
 fn suggested_scenarios(lab: &Lab, evaluation: &Evaluation, link: &Link<Msg>) -> Html {
-    let t = lab.lang().evaluate();
+    let t = EvaluateTexts::of(lab.lang());
     html! {
         <section class="n-card" data-testid="e-tests">
             <h2>{ t.tests }</h2>
@@ -377,7 +382,7 @@ fn suggested_scenarios(lab: &Lab, evaluation: &Evaluation, link: &Link<Msg>) -> 
 
 /// Renders the error budget and, if there is an evaluation, how much of it was spent.
 fn budget(lab: &Lab, allowed_s: f64, evaluation: Option<&Evaluation>) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().evaluate());
+    let (lang, t) = (lab.lang(), EvaluateTexts::of(lab.lang()));
     let row = |name: &'static str, seconds: i64, test_id: &'static str| {
         let class = if seconds as f64 > allowed_s { "bad" } else { "good" };
         html! { <div {class}><dt>{ name }</dt><dd data-testid={test_id}>{ i18n::of_budget(lang, seconds, allowed_s) }</dd></div> }
@@ -398,7 +403,7 @@ fn budget(lab: &Lab, allowed_s: f64, evaluation: Option<&Evaluation>) -> Html {
 
 fn causes(lab: &Lab, evaluation: &Evaluation) -> Html {
     const MAX_SHOWN: usize = 8;
-    let (lang, t) = (lab.lang(), lab.lang().evaluate());
+    let (lang, t) = (lab.lang(), EvaluateTexts::of(lab.lang()));
     if evaluation.causes.is_empty() || evaluation.down_s == 0 {
         return html! {};
     }
@@ -420,7 +425,7 @@ fn causes(lab: &Lab, evaluation: &Evaluation) -> Html {
 
 /// Renders the objective's burn-rate alerts and, if there is an evaluation, how many outages each would have caught.
 fn alerts(calculator: &Calculator, lab: &Lab, alerts: &[Alert], evaluation: Option<&Evaluation>) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().evaluate());
+    let (lang, t) = (lab.lang(), EvaluateTexts::of(lab.lang()));
     let headers = [t.windows, t.burn, t.spends, t.after].into_iter().chain(evaluation.map(|_| t.caught));
     let caught_by = |evaluation: &Evaluation, index: Option<usize>| {
         let all = evaluation.outages.len();
@@ -466,7 +471,7 @@ fn alerts(calculator: &Calculator, lab: &Lab, alerts: &[Alert], evaluation: Opti
 
 /// Renders all outages as a table with a CSV download.
 fn outages(calculator: &Calculator, lab: &Lab, evaluation: &Evaluation) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().evaluate());
+    let (lang, t) = (lab.lang(), EvaluateTexts::of(lab.lang()));
     let headers = [t.line, t.began, t.lasted, t.cause, t.alert].map(Cell::from);
     let rows: Vec<_> = evaluation
         .outages
@@ -491,7 +496,7 @@ fn outages(calculator: &Calculator, lab: &Lab, evaluation: &Evaluation) -> Html 
 
 /// Renders the users' reports, the premises of the confidence interval, and the button that opens the first tab.
 fn closing_cards(lab: &Lab, evaluation: &Evaluation, link: &Link<Msg>) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().evaluate());
+    let (lang, t) = (lab.lang(), EvaluateTexts::of(lab.lang()));
     html! {
         <>
             if let Some(reports) = &evaluation.felt {

@@ -1,11 +1,11 @@
 //! Shows the lab's system as a block diagram. It replaces the user's own inputs or diagram only when they ask for it.
 
 use ha_lab_study::predict::Prediction;
-use ha_lab_text::results::series;
 use ha_lab_text::stage::script::no_formula;
 use ha_lab_theory::blocks::Block;
 use ha_lab_view::calculator::Calculator;
 use ha_lab_view::calculator::blocks::of_scenario;
+use ha_lab_view::text::series;
 use yew::{Html, html};
 
 use super::{Msg, editor};

@@ -1,8 +1,9 @@
 //! The controls that override how an incident list is read: its sheet, the role of each column, and formats.
 
 use ha_lab_study::evaluate::{Column, DateOrder, EvaluationError, Layout, Unit};
-use ha_lab_text::calculator::evaluate as i18n;
 use ha_lab_view::calculator::evaluate::Form;
+use ha_lab_view::text::evaluate as i18n;
+use ha_lab_view::text::evaluate::EvaluateTexts;
 use yew::{Event, Html, InputEvent, html};
 
 use super::Msg;
@@ -12,7 +13,7 @@ use crate::widgets::form::{input_value, selected_index};
 
 /// Renders the controls. They expand when the list can't be read without them.
 pub fn view(form: &Form, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, t) = (lab.lang(), lab.lang().evaluate());
+    let (lang, t) = (lab.lang(), EvaluateTexts::of(lab.lang()));
     if form.layout.is_none() && form.sheets.is_empty() {
         return html! {};
     }
@@ -72,7 +73,7 @@ fn column(lab: &Lab, layout: &Layout, role: Column, link: &Link<Msg>) -> Html {
     };
     let names = layout.headers.iter().enumerate().map(name).collect();
     let (id, label) = (format!("e-column-{}", role.key()), i18n::role(lang, role));
-    select(id, label, lang.evaluate().not_used, names, layout.index(role), link, move |index| {
+    select(id, label, EvaluateTexts::of(lang).not_used, names, layout.index(role), link, move |index| {
         EvaluateMsg::Column(role, index)
     })
 }

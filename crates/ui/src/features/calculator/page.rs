@@ -1,5 +1,7 @@
 //! The layout of the calculator's page.
 
+use ha_lab_view::text::choose::ChooseTexts;
+use ha_lab_view::text::evaluate::EvaluateTexts;
 use yew::{Html, MouseEvent, html};
 
 use super::{Msg, State, adviser, cards, diagram, evaluate, fields, math, ranking, years};
@@ -14,11 +16,11 @@ use crate::widgets::{dialog, header};
 const TABS_STYLE: &str = include_str!("../../../../../assets/styles/advice.css");
 
 fn tabs(lab: &Lab, current: CalculatorTab) -> Html {
-    let t = lab.lang().evaluate();
+    let t = EvaluateTexts::of(lab.lang());
     let name = |tab: CalculatorTab| match tab {
         CalculatorTab::Compute => t.compute,
         CalculatorTab::Evaluate => t.nav,
-        CalculatorTab::Choose => lab.lang().choose().nav,
+        CalculatorTab::Choose => ChooseTexts::of(lab.lang()).nav,
     };
     html! {
         <nav class="views n-parts" aria-label={t.ways}>

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use ha_lab_import::limits::{MAX_FILE_BYTES, MAX_FILES, MAX_FOLDER_BYTES, MAX_FOLDER_FILES};
 use ha_lab_import::{File, ImportError, Problem, folder, recognize};
 use ha_lab_text::forms::import_dialog;
-use ha_lab_text::results::import;
 use ha_lab_text::{Lang, no_text};
 use ha_lab_typed::{Found, NoText};
+use ha_lab_view::text::import;
 use yew::Callback;
 
 use crate::browser;

@@ -13,10 +13,10 @@ mod review;
 mod view;
 
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_import::import_reached_app as import;
-use ha_lab_import::{CountSource, ImportError, NodeCount, Options, Problem};
+use ha_lab_import::{CountSource, ImportError, NodeCount, Options, Problem, import_reached_app as import};
 use ha_lab_view::export::file_name;
 use ha_lab_view::results::weak_spots;
+use ha_lab_view::text::review::ReviewTexts;
 use yew::Html;
 
 pub use self::button::ImportButton;
@@ -218,7 +218,7 @@ impl Feature for Importer {
             Slot::StageTools if lab.is_editable() => match self.shown {
                 Shown::Other => None,
                 Shown::System => {
-                    let (text, icon) = (lab.lang().review().title, Some(Icon::Book));
+                    let (text, icon) = (ReviewTexts::of(lab.lang()).title, Some(Icon::Book));
                     Some(open(Button { test_id: "import-review".into(), text, icon, ..Button::default() }))
                 }
                 Shown::Replay => {

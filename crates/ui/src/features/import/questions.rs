@@ -4,8 +4,8 @@ use std::ops::RangeInclusive;
 
 use ha_lab_import::{Choice, CountSource, Import, NodeCount, Options, Startup};
 use ha_lab_text::forms::import_dialog;
-use ha_lab_text::results::import;
 use ha_lab_text::{Lang, length};
+use ha_lab_view::text::import;
 use yew::{Callback, Event, Html, html};
 
 use super::Msg;

@@ -2,10 +2,12 @@
 
 use ha_lab_import::Defect;
 use ha_lab_text::forms::import_dialog::labelled;
-use ha_lab_text::results::import::{defects, evidence};
 use ha_lab_text::unbroken;
 use ha_lab_view::analysis::review::{Card, card, disruption, question, summary};
 use ha_lab_view::results::import::{List, all_lists, choices, confirmed_connections, open_connections, other_notes};
+use ha_lab_view::text::import::{ImportTexts, defects, evidence};
+use ha_lab_view::text::review::ReviewTexts;
+use ha_lab_view::text::weak_spots::FaultTexts;
 use yew::{Callback, Html, html};
 
 use super::review::{Reviewed, Run};
@@ -34,7 +36,7 @@ pub fn interactive(
             <h3>{ lab.lang().import_dialog().settings }</h3>
             { other_questions }
             <div data-testid="import-lists">{ for all_lists(lab.lang(), &reviewed.import).iter().map(list) }</div>
-            { folded(lab.lang().faults().method.to_owned(), method(reviewed, lab)) }
+            { folded(FaultTexts::of(lab.lang()).method.to_owned(), method(reviewed, lab)) }
         </>
     }
 }
@@ -48,12 +50,12 @@ pub fn printed(reviewed: &Reviewed, lab: &Lab) -> Html {
     let facts = import.files.iter().map(file).chain(choices(lab.lang(), import));
     html! {
         <section class="im-report im-review" aria-hidden="true" data-testid="import-report">
-            <h2>{ labelled(lab.lang(), lab.lang().review().title, localized(lab.lang(), &import.scenario.title)) }</h2>
+            <h2>{ labelled(lab.lang(), ReviewTexts::of(lab.lang()).title, localized(lab.lang(), &import.scenario.title)) }</h2>
             <ul>{ for facts.map(|fact| html! { <li>{ fact }</li> }) }</ul>
             if !reviewed.is_done() { <p><b>{ lab.lang().import_dialog().incomplete }</b></p> }
             { results(reviewed, lab, None) }
             { for all_lists(lab.lang(), import).iter().map(|list| html! { <><h3>{ list.title }</h3>{ table(list, lab) }</> }) }
-            <h3>{ lab.lang().faults().method }</h3>
+            <h3>{ FaultTexts::of(lab.lang()).method }</h3>
             { method(reviewed, lab) }
         </section>
     }
@@ -65,7 +67,7 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
     html! {
         <>
             if !import.defects.is_empty() {
-                <h3>{ lab.lang().review().defects }</h3>
+                <h3>{ ReviewTexts::of(lab.lang()).defects }</h3>
                 { for import.defects.iter().map(|each| defect(each, lab)) }
             }
             if import.is_broken() {
@@ -104,7 +106,7 @@ fn notes(reviewed: &Reviewed, lab: &Lab) -> Html {
     let notes = other_notes(lab.lang(), &reviewed.import);
     html! {
         if !notes.is_empty() {
-            <h3>{ lab.lang().import().notes }</h3>
+            <h3>{ ImportTexts::of(lab.lang()).notes }</h3>
             { bullets("import-notes", notes) }
         }
     }
@@ -139,7 +141,7 @@ fn simulated(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Ht
     html! {
         <>
             if !reviewed.review.disruptions.is_empty() { { disruptions(reviewed, lab, open) } }
-            <h3>{ lab.lang().review().findings }</h3>
+            <h3>{ ReviewTexts::of(lab.lang()).findings }</h3>
             <div>
                 { for certain.iter().copied().map(finding) }
                 if reviewed.search.is_running() {
@@ -149,13 +151,13 @@ fn simulated(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Ht
                 }
             </div>
             if !conditional.is_empty() || !questions.is_empty() {
-                <h3>{ lab.lang().review().questions }</h3>
-                if !questions.is_empty() { <p class="fine">{ lab.lang().review().questions_method }</p> }
+                <h3>{ ReviewTexts::of(lab.lang()).questions }</h3>
+                if !questions.is_empty() { <p class="fine">{ ReviewTexts::of(lab.lang()).questions_method }</p> }
                 <div>{ for questions.iter().map(question) }{ for conditional.iter().copied().map(finding) }</div>
             }
             { connections(reviewed, lab) }
             { notes(reviewed, lab) }
-            <h3>{ lab.lang().review().failures }</h3>
+            <h3>{ ReviewTexts::of(lab.lang()).failures }</h3>
             { table.sentences(lab, &verdict.unwrap_or_default()) }
             { table.rows(lab) }
         </>
@@ -164,7 +166,7 @@ fn simulated(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Ht
 
 /// Renders what a node failure, a drain and a rollout cost.
 fn disruptions(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html {
-    let t = lab.lang().review();
+    let t = ReviewTexts::of(lab.lang());
     let run = |(index, run)| {
         let outcome = disruption(lab.lang(), run);
         let title = &labelled(lab.lang(), outcome.label, t.watch);
@@ -225,7 +227,7 @@ fn finding(card: Card, index: usize, is_opened: bool, lab: &Lab, open: Option<&C
     };
     let run = |side: usize| {
         let outcome = &card.runs[side];
-        let text = lab.lang().review().watch;
+        let text = ReviewTexts::of(lab.lang()).watch;
         let title = &labelled(lab.lang(), outcome.label, text);
         let test_id = ["finding-watch", "finding-watch-changed"][side].into();
         let watch = Button { test_id, icon: Some(Icon::Play), text, title, ..Button::default() };
@@ -253,7 +255,7 @@ fn finding(card: Card, index: usize, is_opened: bool, lab: &Lab, open: Option<&C
 
 fn table(list: &List, lab: &Lab) -> Html {
     if list.rows.is_empty() {
-        return html! { <p class="fine">{ lab.lang().import().none }</p> };
+        return html! { <p class="fine">{ ImportTexts::of(lab.lang()).none }</p> };
     }
     let row =
         |cells: &Vec<String>| html! { <tr>{ for cells.iter().map(|cell| html! { <td>{ cell.clone() }</td> }) }</tr> };
@@ -266,12 +268,12 @@ fn table(list: &List, lab: &Lab) -> Html {
 }
 
 fn method(reviewed: &Reviewed, lab: &Lab) -> Html {
-    let t = lab.lang().faults();
+    let t = FaultTexts::of(lab.lang());
     html! {
         <>
             { for [t.explain, t.definition, t.weighted].map(|text| html! { <p class="fine">{ text }</p> }) }
             { reviewed.table(None).method(lab) }
-            <p class="fine">{ lab.lang().review().method }</p>
+            <p class="fine">{ ReviewTexts::of(lab.lang()).method }</p>
         </>
     }
 }

@@ -101,7 +101,7 @@ impl Reviewed {
         match self.opened.as_ref()? {
             (Run::Row(fault), scenario) => {
                 let run = self.search.row(fault)?.runs().iter().find(|run| run.seed == scenario.seed)?;
-                Some(self.names.reword(lang, &ha_lab_text::results::weak_spots::outcome(lang, run)).into_owned())
+                Some(self.names.reword(lang, &ha_lab_view::text::weak_spots::outcome(lang, run)).into_owned())
             }
             (Run::Disruption(index), _) => Some(review::disruption(lang, self.review.disruptions.get(*index)?).text),
             (Run::Finding { index, side }, _) => {

@@ -2,7 +2,8 @@
 
 use ha_lab_import::{ImportError, Problem};
 use ha_lab_text::guessed_encoding;
-use ha_lab_text::results::import;
+use ha_lab_view::text::import;
+use ha_lab_view::text::weak_spots::FaultTexts;
 use yew::{Html, html};
 
 use super::review::Reviewed;
@@ -87,7 +88,7 @@ fn footer(reviewed: &Reviewed, lab: &Lab, link: &Link<Msg>) -> Html {
                 if let Some((done, all)) = jobs {
                     <progress max={all.to_string()} value={done.to_string()} aria-label={t.searching}></progress>
                 } else if !is_done {
-                    { button("import-retry", lab.lang().faults().again).html(link, Msg::Retry) }
+                    { button("import-retry", FaultTexts::of(lab.lang()).again).html(link, Msg::Retry) }
                 }
             </span>
             if reviewed.import.is_broken() {

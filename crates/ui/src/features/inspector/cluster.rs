@@ -5,9 +5,10 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::manager::Member;
 use ha_lab_systems::ha::manager::registry::{Registry, Shard};
 use ha_lab_systems::ha::shards::{Gateway, Worker};
+use ha_lab_text::families::cluster::cards as i18n;
 use ha_lab_text::node_name;
-use ha_lab_text::stage::cluster as i18n;
-use ha_lab_view::stage::card::cluster::{self, ShardView, lease_left, routes, session_time_left, workers};
+use ha_lab_view::families::cluster::cards as cluster;
+use ha_lab_view::families::cluster::cards::{ShardView, lease_left, routes, session_time_left, workers};
 use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Lab};
@@ -156,7 +157,7 @@ fn registry_tables(lab: &Lab, member: &Member) -> Html {
     let workers = registry.workers().flat_map(|(worker, entry)| {
         let left = left(worker).map_or_else(|| "–".to_owned(), |left| i18n::time_left(lab.lang(), left));
         let state = if entry.draining { w.draining_word } else { "" };
-        let waits = ha_lab_text::stage::manager::texts(lab.lang()).queued;
+        let waits = ha_lab_text::families::cluster::manager::texts(lab.lang()).queued;
         let queued = registry.queued(worker).map(move |it| [it.lease.to_string(), "–".to_owned(), waits.to_owned()]);
         let rows = [[entry.lease.to_string(), left, state.to_owned()]].into_iter().chain(queued);
         rows.map(|cells| [name(worker)].into_iter().chain(cells).collect()).collect::<Vec<Vec<String>>>()

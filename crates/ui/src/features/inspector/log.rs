@@ -7,7 +7,7 @@ use ha_lab_sim::{Event, Retention, SimTime, Status};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service::{self, CallResult};
-use ha_lab_text::inspector::tier_facts::with_repeats;
+use ha_lab_text::families::service::tier_facts::with_repeats;
 use ha_lab_text::{clock, event, unbroken};
 use ha_lab_view::inspector::log_folding::fold;
 use yew::{Callback, Html, Properties, component, html};

@@ -12,11 +12,11 @@ use ha_lab_text::{
     timer_among, variables,
 };
 use ha_lab_view::drawing::fixed::{tenths, whole};
+use ha_lab_view::families::cluster::cards::member_view;
+use ha_lab_view::families::service::tier_facts::MachineFacts;
 use ha_lab_view::inspector::selection::{just_now, last_change};
 use ha_lab_view::inspector::state_diagram::{ArrowLabel, State};
 use ha_lab_view::inspector::state_machine::StateMachine;
-use ha_lab_view::inspector::tier_facts::MachineFacts;
-use ha_lab_view::stage::card::cluster::member_view;
 use ha_lab_view::stage::card::node::{nodes, only_node};
 use yew::{Callback, Html, html};
 

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::explain::Quorum;
 use ha_lab_text::guide::now_up;
-use ha_lab_view::stage::card::cluster::survives;
+use ha_lab_view::families::cluster::cards::survives;
 use yew::{Html, html};
 
 use crate::core::Lab;

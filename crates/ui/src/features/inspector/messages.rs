@@ -1,7 +1,7 @@
 //! The messages of the selected machine.
 
 use ha_lab_sim::{Event, MachineId, Status};
-use ha_lab_text::inspector::tier_facts::with_repeats;
+use ha_lab_text::families::service::tier_facts::with_repeats;
 use ha_lab_text::stage::by_hand::drop_message;
 use ha_lab_text::{clock, duration, event, message_between};
 use ha_lab_view::inspector::log_folding::fold;

@@ -15,7 +15,8 @@ mod service;
 use ha_lab_engine::lesson::Panel;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
-use ha_lab_text::inspector::{panel, tier_facts};
+use ha_lab_text::families::service::tier_facts;
+use ha_lab_text::inspector::panel;
 use ha_lab_text::only;
 use yew::{Callback, Html, html};
 

@@ -3,8 +3,8 @@
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::pool::WINDOW;
 use ha_lab_systems::ha::pool::inspect::{Load, balancers, load, options};
-use ha_lab_text::stage::pool;
-use ha_lab_view::stage::card::pool::workers;
+use ha_lab_text::families::service::pool;
+use ha_lab_view::families::service::pool_cards::workers;
 
 use crate::core::Lab;
 use crate::widgets::labels::strategy_name;

@@ -1,8 +1,8 @@
 //! The inspector's sections for a machine of a service: its circuit breakers, its backends and its calls.
 
-use ha_lab_text::inspector::tier_facts::{breaker_activity, breaker_heading, texts};
+use ha_lab_text::families::service::tier_facts::{breaker_activity, breaker_heading, texts};
+use ha_lab_view::families::service::tier_facts::MachineFacts;
 use ha_lab_view::inspector::state_machine::StateMachine;
-use ha_lab_view::inspector::tier_facts::MachineFacts;
 use yew::{Html, html};
 
 use super::machine::{WIDTH, drawing, fact_list};

@@ -6,6 +6,7 @@ use serde_json::json;
 
 use super::homework::ChallengeMsg;
 use super::player::QuestionMsg;
+use super::player::course_map;
 use super::*;
 use crate::browser::{Store, fake, store};
 use crate::headless::Headless;

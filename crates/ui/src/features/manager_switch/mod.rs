@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::convert::Infallible;
 
 use ha_lab_view::edit::manager::{switch_manager, with_other_manager};
-use ha_lab_view::stage::manager::ManagerProduct;
+use ha_lab_view::families::cluster::manager::ManagerProduct;
 use yew::{Html, html};
 
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};

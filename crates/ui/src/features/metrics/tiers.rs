@@ -2,10 +2,10 @@
 
 use ha_lab_systems::measure::Metrics;
 use ha_lab_text::count;
-use ha_lab_text::inspector::tier_facts;
+use ha_lab_text::families::service::tier_facts;
 use ha_lab_text::results::status;
 use ha_lab_text::stage::tiers;
-use ha_lab_view::inspector::tier_facts::tier_rows;
+use ha_lab_view::families::service::tier_facts::tier_rows;
 use yew::{Html, html};
 
 use crate::core::Lab;

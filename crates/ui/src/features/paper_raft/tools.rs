@@ -1,7 +1,6 @@
 //! The controls below the servers, and the forms for the rules and the logs.
 
-use ha_lab_engine::families::paper_raft::PaperRaft;
-use ha_lab_engine::families::paper_raft::SafetyRule;
+use ha_lab_engine::families::paper_raft::{PaperRaft, SafetyRule};
 use ha_lab_engine::scenario::Action;
 use ha_lab_text::families::paper_raft::board::{self as say, texts};
 use ha_lab_text::text;

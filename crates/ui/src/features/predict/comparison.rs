@@ -4,10 +4,12 @@ use std::rc::Rc;
 
 use ha_lab_sim::Micros;
 use ha_lab_study::predict::{Assumption, CheckedAssumption, Observed, Prediction, Step, Verdict, Z_95};
-use ha_lab_text::results::predict::{a_year, assumption, conclusion, few, part, phase, reckoned, verdict, violation};
-use ha_lab_text::results::series;
 use ha_lab_text::{duration, percent};
 use ha_lab_view::drawing::fixed::fixed;
+use ha_lab_view::text::predict::{
+    PredictTexts, a_year, assumption, conclusion, few, part, phase, reckoned, verdict, violation,
+};
+use ha_lab_view::text::series;
 use yew::{Html, html};
 
 use super::Predict;
@@ -65,7 +67,7 @@ fn verdict_badge(lab: &Lab, outcome: Verdict) -> Html {
 
 /// Renders one line: the prediction, the observation and the verdict.
 pub fn summary(state: &Predict, lab: &Lab) -> Html {
-    let p = lab.lang().predict();
+    let p = PredictTexts::of(lab.lang());
     let comparison = Comparison::of(state, lab);
     let Comparison { prediction, observed, verdict, .. } = &comparison;
     // Without random failures there is no availability to compare, but a failover still has a duration.
@@ -88,7 +90,7 @@ pub fn summary(state: &Predict, lab: &Lab) -> Html {
 
 /// Renders the prediction with its model and its assumptions.
 pub fn details(state: &Predict, lab: &Lab) -> Html {
-    let p = lab.lang().predict();
+    let p = PredictTexts::of(lab.lang());
     let comparison = Comparison::of(state, lab);
     let prediction = &comparison.prediction;
     let steps = if prediction.failover.is_empty() { &prediction.again } else { &prediction.failover };
@@ -125,7 +127,7 @@ pub fn details(state: &Predict, lab: &Lab) -> Html {
 
 /// Renders the availability of each component in series.
 fn components(lab: &Lab, prediction: &Prediction) -> Html {
-    let (p, scenario) = (lab.lang().predict(), lab.player().scenario());
+    let (p, scenario) = (PredictTexts::of(lab.lang()), lab.player().scenario());
     html! {
         <table data-testid="predict-series">
             <thead><tr><th scope="col">{ p.in_series }</th><th scope="col">{ p.availability }</th></tr></thead>
@@ -142,7 +144,7 @@ fn components(lab: &Lab, prediction: &Prediction) -> Html {
 }
 
 fn table(lab: &Lab, comparison: &Comparison) -> Html {
-    let p = lab.lang().predict();
+    let p = PredictTexts::of(lab.lang());
     let Comparison { prediction, observed, .. } = comparison;
     let has_random_outages = !prediction.by_hand && observed.outages > 0;
     let observed_share = has_random_outages.then(|| share(lab, observed.unavailability));
@@ -169,7 +171,7 @@ fn table(lab: &Lab, comparison: &Comparison) -> Html {
 
 /// Renders the confidence interval of the observed availability as a bar, with a mark for the prediction.
 fn interval_chart(lab: &Lab, comparison: &Comparison) -> Html {
-    let p = lab.lang().predict();
+    let p = PredictTexts::of(lab.lang());
     let Some((low, high)) = comparison.observed.interval(Z_95).filter(|_| !comparison.prediction.by_hand) else {
         return html! {};
     };

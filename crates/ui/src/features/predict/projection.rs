@@ -2,9 +2,9 @@
 
 use ha_lab_sim::Micros;
 use ha_lab_text::cost;
-use ha_lab_text::results::predict::once_wrong;
 use ha_lab_view::forms::outage_interval::{IntervalUnit, OutageInterval};
 use ha_lab_view::results::metrics::nines_of;
+use ha_lab_view::text::predict::{PredictTexts, once_wrong};
 use yew::{Event, Html, InputEvent, html};
 
 use super::Msg;
@@ -15,7 +15,7 @@ use crate::widgets::form::{input_value, selected_index};
 ///
 /// An ongoing outage counts with its duration so far, so that the field doesn't disappear while the user types in it.
 pub fn view(lab: &Lab, interval: &OutageInterval, outage_us: Micros, link: &Link<Msg>) -> Html {
-    let (t, p) = (lab.lang().texts(), lab.lang().predict());
+    let (t, p) = (lab.lang().texts(), PredictTexts::of(lab.lang()));
 
     let year_us: u128 = 365 * 86_400_000_000;
     let yearly_us = year_us * u128::from(outage_us) / u128::from(interval.every_us + outage_us).max(1);

@@ -3,6 +3,7 @@
 use ha_lab_text::Lang;
 use ha_lab_text::export::saved_file::Export;
 use ha_lab_typed::NoText;
+use ha_lab_view::text::review::ReviewTexts;
 use serde_json::Value;
 
 /// Returns the kind of export that a text is. A report quotes links and configurations, so ask this before looking for those.
@@ -17,7 +18,7 @@ pub fn of_text(text: &str) -> Option<Export> {
         Some(Export::Image)
     } else if text.starts_with("sequenceDiagram") {
         Some(Export::Mermaid)
-    } else if is_titled(|lang| lang.review().title) {
+    } else if is_titled(|lang| ReviewTexts::of(lang).title) {
         Some(Export::Review)
     } else if is_titled(|lang| ha_lab_drill::text::page(lang).postmortem) {
         Some(Export::Postmortem)

@@ -5,8 +5,8 @@ use ha_lab_engine::explain::{Belief, Quorum, Situation};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::pool::inspect::{Pressure, load};
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_text::stage::cluster::MajorityDecides;
-use ha_lab_text::stage::pool;
+use ha_lab_text::families::cluster::cards::MajorityDecides;
+use ha_lab_text::families::service::pool;
 use ha_lab_text::{Terminology, text};
 use ha_lab_view::drawing::fixed::whole;
 use yew::{Callback, Html, html};
@@ -67,7 +67,7 @@ fn no_majority(lab: &Lab) -> Option<Html> {
         Decider::Manager => MajorityDecides::Owners,
         _ => MajorityDecides::Promotions,
     };
-    let text = ha_lab_text::stage::cluster::no_majority(lab.lang(), of, quorum.up, quorum.voters);
+    let text = ha_lab_text::families::cluster::cards::no_majority(lab.lang(), of, quorum.up, quorum.voters);
     // The warning goes in the free space beside the last client and its label.
     let clients = lab.plan().places.iter().filter(|place| matches!(place.part, Part::Client(_)));
     let free_width = lab.plan().width - clients.map(|place| place.rect.right()).fold(0.0, f64::max) - 80.0;

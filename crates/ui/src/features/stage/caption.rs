@@ -1,7 +1,7 @@
 //! The caption above the picture, and below it the steps of a failover or a line about the scenario.
 
 use ha_lab_engine::snapshot::base_preset;
-use ha_lab_text::stage::manager;
+use ha_lab_text::families::cluster::manager;
 use ha_lab_text::{text, unbroken};
 use ha_lab_view::export::figure::{TextStyle, width};
 use ha_lab_view::playback::narration::{Narration, Progress};

@@ -16,8 +16,7 @@ use yew::{Callback, Html, html};
 use super::card_buttons::{click, control_button, faults_button, kill_button, name_button};
 use super::gauge;
 use crate::core::{Effect, Lab};
-use crate::widgets::button::Button;
-use crate::widgets::button::on;
+use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
 

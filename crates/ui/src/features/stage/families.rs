@@ -1,6 +1,6 @@
 //! The parts of the picture that only some families have. The page fetches them with those families.
 
-use ha_lab_view::stage::service::{ServiceStage, Tiers};
+use ha_lab_view::families::service::stage::{ServiceStage, Tiers};
 use yew::{Callback, Html};
 
 use super::{lock, manager, tiers};

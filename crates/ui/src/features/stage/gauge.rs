@@ -1,11 +1,11 @@
 //! The graphics on a card: a timer, votes, a meter or shards.
 
 use ha_lab_sim::MachineId;
-use ha_lab_text::stage::cluster as i18n;
+use ha_lab_text::families::cluster::cards as i18n;
 use ha_lab_view::drawing::fixed::whole;
 use ha_lab_view::drawing::geometry::Rect;
+use ha_lab_view::families::cluster::cards::{ShardView, shard_labels};
 use ha_lab_view::stage::Gauge;
-use ha_lab_view::stage::card::cluster::{ShardView, shard_labels};
 use ha_lab_view::stage::card::marks::Marks;
 use ha_lab_view::stage::card::simple::Ballots;
 use yew::{Html, html};

@@ -2,7 +2,7 @@
 
 use ha_lab_text::stage::drawing::texts;
 use ha_lab_view::drawing::fixed::whole;
-use ha_lab_view::stage::lock::{Arrow, PADLOCK};
+use ha_lab_view::families::cluster::lock::{Arrow, PADLOCK};
 use yew::{Html, html};
 
 use crate::core::Lab;

@@ -1,7 +1,7 @@
 //! The manager's box. Its members are cards like any other.
 
-use ha_lab_text::stage::manager::texts;
-use ha_lab_view::stage::manager::product;
+use ha_lab_text::families::cluster::manager::texts;
+use ha_lab_view::families::cluster::manager::product;
 use yew::{Callback, Html, html};
 
 use super::card::inset;

@@ -168,7 +168,7 @@ fn incident_title(lab: &Lab, incident: &ServiceIncident) -> String {
         let outages = lab.player().explored_metrics_recorder().outages_of(*incident);
         let shards = sort::distinct(outages.map(|(_, outage)| outage.shard));
         if !shards.is_empty() {
-            title = format!("{title} · {}", ha_lab_text::stage::cluster::shards(lab.lang(), &shards));
+            title = format!("{title} · {}", ha_lab_text::families::cluster::cards::shards(lab.lang(), &shards));
         }
     }
     title

@@ -1,8 +1,8 @@
 //! The badges that mark weak spots on the stage.
 
-use ha_lab_text::results::weak_spots::subject;
 use ha_lab_view::drawing::fixed::whole;
 use ha_lab_view::results::weak_spots::{WeakSpot, weak_spots};
+use ha_lab_view::text::weak_spots::subject;
 use yew::{Html, html};
 
 use crate::core::Lab;

@@ -7,6 +7,7 @@ mod view;
 
 use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_view::results::weak_spots;
+use ha_lab_view::text::weak_spots::FaultTexts;
 use yew::{Html, html};
 
 use crate::browser::pool::PoolMessage;
@@ -81,7 +82,7 @@ impl Feature for WeakSpots {
         if lab.is_stage_only() || lab.is_half() || lab.twin().is_some() || lab.env().is_lesson {
             return None;
         }
-        let t = lab.lang().faults();
+        let t = FaultTexts::of(lab.lang());
         let is_on_stage = self.search.is_some() || lab.is_building() && lab.plan().service.is_some();
         let button =
             |class, icon| Button { test_id: "weak-spots".into(), class, icon, text: t.find, ..Button::default() };
@@ -126,7 +127,7 @@ impl WeakSpots {
         let (fault, scenario) = self.opened.as_ref().filter(|_| self.is_replaying)?;
         let search = self.search.as_ref()?;
         let run = search.row(fault)?.runs().iter().find(|run| run.seed == scenario.seed)?;
-        let result = ha_lab_text::results::weak_spots::outcome(lab.lang(), run);
-        Some(way_back("weak-spots", lab.lang().faults().back, result, link, Msg::Back))
+        let result = ha_lab_view::text::weak_spots::outcome(lab.lang(), run);
+        Some(way_back("weak-spots", FaultTexts::of(lab.lang()).back, result, link, Msg::Back))
     }
 }

@@ -1,7 +1,8 @@
 //! The dialog: the summary, the table of failures, and the progress.
 
 use ha_lab_engine::scenario::Action;
-use ha_lab_text::results::weak_spots as i18n;
+use ha_lab_view::text::weak_spots as i18n;
+use ha_lab_view::text::weak_spots::FaultTexts;
 use yew::{Html, html};
 
 use super::Msg;
@@ -12,7 +13,7 @@ use crate::widgets::weak_spots::{Search, Table, styles};
 
 /// Renders the dialog's body. `opened` is the fault of the row that was opened last.
 pub fn body(search: &Search, opened: Option<&Action>, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang().faults();
+    let t = FaultTexts::of(lab.lang());
     let table = Table { search, names: lab.names(), opened, open: link.reform(Msg::Open) };
     html! {
         <div class="body" tabindex="0">
@@ -30,7 +31,7 @@ pub fn body(search: &Search, opened: Option<&Action>, lab: &Lab, link: &Link<Msg
 
 /// Renders the dialog's footer: the progress, and the button that stops or restarts the search.
 pub fn footer(search: &Search, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (t, done, is_running) = (lab.lang().faults(), search.done(), search.is_running());
+    let (t, done, is_running) = (FaultTexts::of(lab.lang()), search.done(), search.is_running());
     let (state, text) = match (is_running, search.is_stopped) {
         (true, _) => ("running", i18n::progress(lab.lang(), done, search.runs)),
         (false, true) => ("stopped", i18n::stopped(lab.lang(), done, search.runs)),

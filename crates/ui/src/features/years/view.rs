@@ -6,10 +6,10 @@ use ha_lab_study::predict::agrees_in_sync;
 use ha_lab_study::projection::{Shape, has_realistic_faults, manager};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_text::calculator::{not_read, years as i18n};
-use ha_lab_text::results::series;
 use ha_lab_text::{count, duration};
 use ha_lab_typed as typed;
 use ha_lab_typed::NumberError;
+use ha_lab_view::text::series;
 use yew::{Event, Html, InputEvent, html};
 
 use super::Msg;

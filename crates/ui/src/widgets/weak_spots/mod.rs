@@ -3,6 +3,7 @@
 mod search;
 mod table;
 
+use ha_lab_view::text::weak_spots::FaultTexts;
 use yew::{Html, html};
 
 pub use self::search::Search;
@@ -22,7 +23,7 @@ pub fn styles() -> Html {
 
 /// Renders a badge. On the stage, its accessible name includes the machine, zone or link that it is on.
 pub fn badge(lab: &Lab, is_single_point: bool, subject: Option<String>) -> Html {
-    let t = lab.lang().faults();
+    let t = FaultTexts::of(lab.lang());
     let (short, long) =
         if is_single_point { (t.single_point_short, t.single_point) } else { (t.degrades_short, t.degrades) };
     let label = subject.map_or_else(|| long.to_owned(), |subject| format!("{subject} · {long}"));

@@ -4,6 +4,7 @@ use ha_lab_engine::scenario::Action;
 use ha_lab_study::faults::{Outcome, Row};
 use ha_lab_text::{Lang, Names, unbroken};
 use ha_lab_view::results::weak_spots::{cells, headings, summary};
+use ha_lab_view::text::weak_spots::FaultTexts;
 use yew::{Callback, Html, html};
 
 use super::{OPENED, Search, badge};
@@ -42,7 +43,7 @@ impl Table<'_> {
     pub fn rows(&self, lab: &Lab) -> Html {
         let heading = |text: &'static str| html! { <th scope="col">{ text }</th> };
         html! {
-            <table class="ws-table" data-testid="weak-spots-table" aria-label={lab.lang().faults().title} data-verbatim="">
+            <table class="ws-table" data-testid="weak-spots-table" aria-label={FaultTexts::of(lab.lang()).title} data-verbatim="">
                 <thead><tr>{ for headings(lab.lang()).map(heading) }</tr></thead>
                 <tbody>{ for self.search.rows.iter().map(|row| self.row(row, lab)) }</tbody>
             </table>

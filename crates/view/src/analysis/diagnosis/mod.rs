@@ -20,9 +20,8 @@ pub(crate) mod allowed;
 mod candidates;
 mod form;
 mod in_force;
-mod kubernetes;
 mod search;
-mod settings;
+pub(crate) mod settings;
 mod side_effects;
 #[cfg(test)]
 mod tests;

@@ -51,7 +51,7 @@ impl Setting {
 
 /// How to change a setting.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Change {
+pub(crate) enum Change {
     Halve,
     /// Divides a number by ten.
     Tenth,
@@ -79,7 +79,7 @@ pub(super) enum Change {
 use Change::{Add, AtLeast, AtMost, Choose, Halve, NextOdd, SwitchOff, SwitchOn, Times, WithinClientTimeout, Zero};
 
 /// The end of a setting's JSON pointer, and its change. Settings that a system doesn't have are skipped.
-pub(super) type Rule = (&'static str, Change);
+pub(crate) type Rule = (&'static str, Change);
 
 /// The timeouts of the data nodes, and of the Sentinels that watch them.
 pub(super) const DETECTION: &[Rule] = &[
@@ -242,7 +242,7 @@ pub(super) fn rules_of(end: End, trigger: &Trigger, form: &Form) -> Vec<Rule> {
 
 /// Returns the rules of a wait, the most important first.
 pub(super) fn rules(wait: WaitPhase, trigger: &Trigger, form: &Form) -> Vec<Rule> {
-    super::kubernetes::rules(wait, &form.scenario)
+    crate::families::kubernetes::advice::rules(wait, &form.scenario)
         .or_else(|| service_rules(wait, trigger, &form.scenario))
         .map_or_else(|| database_rules(wait, trigger, form), <[Rule]>::to_vec)
 }

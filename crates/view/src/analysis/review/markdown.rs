@@ -1,15 +1,17 @@
 //! The whole report of an import as Markdown. Tables are padded and links are at the end, so it also reads well as plain text.
 
+use crate::text::import::{ImportTexts, defects, evidence};
+use crate::text::review as i18n;
 use ha_lab_engine::scenario::{Scenario, to_yaml};
 use ha_lab_import::Import;
 use ha_lab_import::review::{Finding, Review};
 use ha_lab_study::faults::{Row, SEEDS};
 use ha_lab_text::Lang;
-use ha_lab_text::analysis::review as i18n;
-use ha_lab_text::results::import::{defects, evidence};
 
 use super::{card, disruption, disruption_replay, names, no_findings, question, replays};
 use crate::results::{import, weak_spots};
+use crate::text::review::ReviewTexts;
+use crate::text::weak_spots::FaultTexts;
 
 /// A report that is being written.
 struct Report<'a> {
@@ -22,7 +24,7 @@ struct Report<'a> {
 
 /// Returns the report. With the address of the page, which may be empty, it has a link to every run.
 pub fn markdown(lang: Lang, imported: &Import, review: &Review, page: Option<&str>) -> String {
-    let (t, scenario) = (lang.review(), &imported.scenario);
+    let (t, scenario) = (ReviewTexts::of(lang), &imported.scenario);
     let mut report = Report { lang, page, blocks: Vec::new(), links: Vec::new() };
     report.heading(1, &i18n::labelled(lang, t.title, &scenario.title.en));
     let machines = i18n::labelled(lang, t.machines, &imported.machine_names().join(", "));
@@ -49,7 +51,7 @@ pub fn markdown(lang: Lang, imported: &Import, review: &Review, page: Option<&st
     }
     let notes = import::other_notes(lang, imported);
     if !notes.is_empty() {
-        report.heading(2, lang.import().notes);
+        report.heading(2, ImportTexts::of(lang).notes);
         report.list(notes.iter().map(|note| escape(note)));
     }
     if !imported.is_broken() {
@@ -59,7 +61,7 @@ pub fn markdown(lang: Lang, imported: &Import, review: &Review, page: Option<&st
     for list in import::all_lists(lang, imported) {
         report.heading(2, list.title);
         if list.rows.is_empty() {
-            report.paragraph(lang.import().none);
+            report.paragraph(ImportTexts::of(lang).none);
         } else {
             report.table(
                 &list.headings,
@@ -94,13 +96,13 @@ impl Report<'_> {
             let label = self.link(outcome.label, disruption_replay(run, imported).0);
             items.push(i18n::labelled(lang, &label, &escape(&outcome.text)));
         }
-        self.heading(2, lang.review().disruptions);
+        self.heading(2, ReviewTexts::of(lang).disruptions);
         self.list(items.into_iter());
         self.paragraph(&super::disruptions_method(lang, imported));
     }
 
     fn findings(&mut self, imported: &Import, review: &Review) {
-        let t = self.lang.review();
+        let t = ReviewTexts::of(self.lang);
         self.heading(2, t.findings);
         let (conditional, certain): (Vec<_>, Vec<_>) =
             review.findings.iter().partition(|finding| finding.is_conditional());
@@ -119,7 +121,7 @@ impl Report<'_> {
 
     fn questions(&mut self, review: &Review) {
         if !review.questions.is_empty() {
-            self.paragraph(self.lang.review().questions_method);
+            self.paragraph(ReviewTexts::of(self.lang).questions_method);
         }
         for each in &review.questions {
             let (ask, cases) = question(self.lang, each);
@@ -150,7 +152,7 @@ impl Report<'_> {
     fn weak_spots(&mut self, imported: &Import, review: &Review) {
         let (scenario, rows) = (&imported.scenario, &review.rows);
         let (lang, names) = (self.lang, names(scenario));
-        self.heading(2, lang.review().failures);
+        self.heading(2, ReviewTexts::of(lang).failures);
         for line in super::summary(lang, imported, review, &names) {
             self.paragraph(&names.reword(lang, &line));
         }
@@ -162,7 +164,7 @@ impl Report<'_> {
         };
         let cells = rows.iter().map(cells).collect();
         self.table(&weak_spots::headings(lang), cells);
-        let fixed = [lang.faults().explain, lang.faults().weighted].map(str::to_owned);
+        let fixed = [FaultTexts::of(lang).explain, FaultTexts::of(lang).weighted].map(str::to_owned);
         let notes = fixed.into_iter().chain(weak_spots::notes(lang, scenario, SEEDS));
         self.list(notes.map(|note| escape(&names.reword(lang, &note))));
     }

@@ -2,16 +2,17 @@
 
 mod markdown;
 
+use crate::text::review as i18n;
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_import::Import;
 use ha_lab_import::review::{Assumption, Finding, Question, Review};
 use ha_lab_sim::SimTime;
 use ha_lab_study::faults::{FaultRun, Row, has_verdict};
-use ha_lab_text::analysis::review as i18n;
 use ha_lab_text::{Lang, Names};
 pub use markdown::markdown;
 
 use crate::results::weak_spots::{self, LEAD_US};
+use crate::text::review::ReviewTexts;
 
 /// A finding as plain text.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +46,7 @@ fn names(scenario: &Scenario) -> Names {
 
 /// Says why a finished review has no findings that hold for every answer.
 pub fn no_findings(lang: Lang, imported: &Import, review: &Review) -> &'static str {
-    let t = lang.review();
+    let t = ReviewTexts::of(lang);
     if !has_verdict(&review.rows) {
         t.no_verdict
     } else if !review.questions.is_empty() || !review.findings.is_empty() {
@@ -59,7 +60,7 @@ pub fn no_findings(lang: Lang, imported: &Import, review: &Review) -> &'static s
 
 /// Returns the texts of a finding.
 pub fn card(lang: Lang, finding: &Finding) -> Card {
-    let (t, names) = (lang.review(), names(&finding.experiment.systems[0]));
+    let (t, names) = (ReviewTexts::of(lang), names(&finding.experiment.systems[0]));
     let outcome = |label, side: usize| Outcome { label, text: i18n::result(lang, finding, &finding.runs[side]) };
     Card {
         title: i18n::title(lang, finding),
@@ -84,7 +85,7 @@ pub fn disruption(lang: Lang, run: &FaultRun) -> Outcome {
 
 /// Says what the costs of a Deployment's disruptions assume, and how they were measured.
 pub fn disruptions_method(lang: Lang, imported: &Import) -> String {
-    let method = lang.review().disruptions_method;
+    let method = ReviewTexts::of(lang).disruptions_method;
     i18n::questions::caveat(lang, &imported.caveats())
         .map_or_else(|| method.to_owned(), |caveat| i18n::story(lang, &caveat, method))
 }
@@ -97,7 +98,7 @@ pub fn disruption_replay(run: &FaultRun, imported: &Import) -> (Scenario, SimTim
 }
 
 fn listings(lang: Lang, finding: &Finding) -> Vec<(&'static str, String)> {
-    let (t, experiment) = (lang.review(), &finding.experiment);
+    let (t, experiment) = (ReviewTexts::of(lang), &finding.experiment);
     let is_patroni = experiment.product.name == "patroni";
     let sentence = if experiment.product.name == "kubernetes" { t.manifest } else { t.all_nodes };
     let diff = experiment.diff.clone().map(|diff| (if is_patroni { "" } else { sentence }, diff));
@@ -150,7 +151,7 @@ pub fn verdict_name(imported: &Import, review: &Review) -> &'static str {
 
 /// Returns the summary of the table of failures. It is about the scenario, and never says that the user's system recovers.
 pub fn summary(lang: Lang, imported: &Import, review: &Review, names: &Names) -> Vec<String> {
-    let (t, scenario, caveats) = (lang.review(), &imported.scenario, imported.caveats());
+    let (t, scenario, caveats) = (ReviewTexts::of(lang), &imported.scenario, imported.caveats());
     let mut lines = weak_spots::summary(lang, &review.rows, scenario, names);
     let runs = || review.rows.iter().map(Row::worst);
     let is_clear = has_verdict(&review.rows) && !runs().any(|run| run.outcome.is_single_point());
@@ -174,10 +175,9 @@ pub fn summary(lang: Lang, imported: &Import, review: &Review, names: &Names) ->
             *line = i18n::story(lang, line, sentence);
         }
     }
-    lines.extend(has_worse_answer(review).then(|| lang.review().has_worse_answer.to_owned()));
-    lines.extend(imported.has_gaps().then(|| lang.review().has_gaps.to_owned()));
-    lines
-        .extend(imported.lacks_evidence().then(|| ha_lab_text::results::import::evidence::conditional(lang, imported)));
+    lines.extend(has_worse_answer(review).then(|| ReviewTexts::of(lang).has_worse_answer.to_owned()));
+    lines.extend(imported.has_gaps().then(|| ReviewTexts::of(lang).has_gaps.to_owned()));
+    lines.extend(imported.lacks_evidence().then(|| crate::text::import::evidence::conditional(lang, imported)));
     lines.extend(i18n::questions::caveat(lang, &caveats));
     lines
 }

@@ -1,11 +1,11 @@
 //! The block diagram of a scenario's system.
 
+use crate::text::series;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::MachineId;
 use ha_lab_study::predict::{Prediction, Rates, TierModel, ZoneModel, routers, tiers, zones};
 use ha_lab_study::projection::{ReliabilityAssumptions, manager, shape, voting_witness};
 use ha_lab_systems::ha::shape::Masters;
-use ha_lab_text::results::series;
 use ha_lab_text::{Lang, Names};
 use ha_lab_theory::blocks::{Block, Kind, KnownPart};
 use ha_lab_theory::{Share, YEAR_HOURS};

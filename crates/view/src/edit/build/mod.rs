@@ -3,7 +3,6 @@
 //! Invariant: a [`Step`] gives a valid scenario, or is refused with a reason. It brings along what it needs, and keeps the names,
 //! zones and faults of the other machines.
 
-mod kubernetes;
 mod machines;
 mod offers;
 mod panel_area;
@@ -11,7 +10,7 @@ mod templates;
 #[cfg(test)]
 mod tests;
 mod tier_options;
-mod tiers;
+pub(crate) mod tiers;
 mod titles;
 mod zones;
 
@@ -110,15 +109,15 @@ impl Edit {
 }
 
 /// A session that is being changed.
-struct Builder {
+pub(crate) struct Builder {
     session: Session,
     /// Each machine from before the step, with its target afterwards unless it is gone.
-    old: Vec<(Target, Option<Target>)>,
+    pub(crate) old: Vec<(Target, Option<Target>)>,
     lang: Lang,
 }
 
 /// The result of a change: `Err` is the reason why it is refused.
-type Outcome = Result<(), String>;
+pub(crate) type Outcome = Result<(), String>;
 
 impl Builder {
     fn new(session: Session, lang: Lang) -> Self {
@@ -136,7 +135,7 @@ impl Builder {
         builder
     }
 
-    fn scenario(&mut self) -> &mut Scenario {
+    pub(crate) fn scenario(&mut self) -> &mut Scenario {
         &mut self.session.scenario
     }
 

@@ -173,7 +173,7 @@ pub(super) fn timeout_us(scenario: &Scenario, least_us: Micros) -> Micros {
 
 impl Builder {
     /// Returns the service, after adding app servers or a database if either is missing.
-    pub(super) fn service(&mut self) -> &mut ServiceConfig {
+    pub(crate) fn service(&mut self) -> &mut ServiceConfig {
         self.add_database();
         let scenario = self.scenario();
         if scenario.service.is_none() {
@@ -239,7 +239,7 @@ impl Builder {
         }
     }
 
-    pub(super) fn set_database(&mut self, database: Database) -> Outcome {
+    pub(crate) fn set_database(&mut self, database: Database) -> Outcome {
         let generic = |system| Scenario { system, router: Router::Discovery, ..Scenario::default() };
         let new = match database {
             Database::None => return self.remove_database(),

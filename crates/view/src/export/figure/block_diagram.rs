@@ -1,7 +1,7 @@
 //! The figure of a reliability block diagram, with the availability of each part.
 
+use crate::text::evaluate;
 use ha_lab_text::calculator;
-use ha_lab_text::calculator::evaluate;
 use ha_lab_theory::blocks::Block;
 
 use super::FigureOptions;

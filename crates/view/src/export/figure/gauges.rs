@@ -2,7 +2,7 @@
 
 use super::svg::{Paint, Svg, TextStyle};
 use crate::drawing::geometry::{Point, Rect};
-use crate::stage::card::cluster::{ShardRole, ShardView, shard_labels};
+use crate::families::cluster::cards::{ShardRole, ShardView, shard_labels};
 use crate::stage::card::script::{EXTRA_HEIGHT, ROW_HEIGHT};
 use crate::stage::card::simple::Ballots;
 use crate::stage::card::text::Icon;

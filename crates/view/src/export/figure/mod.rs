@@ -33,7 +33,6 @@ mod spacetime;
 mod stage;
 mod state_machine;
 pub(crate) mod svg;
-mod tiers;
 mod timeline;
 
 pub(crate) use block_diagram::block_diagram;

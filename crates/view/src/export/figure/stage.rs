@@ -8,14 +8,16 @@ use ha_lab_text::Names;
 use super::headline::Headline;
 use super::svg::{Paint, Svg, TextStyle};
 use super::timeline::Timeline;
-use super::{FigureOptions, caption, cards, legend, logs, tiers, title_and_time};
+use super::{FigureOptions, caption, cards, legend, logs, title_and_time};
 use crate::drawing::geometry::{Point, Rect};
+use crate::families::cluster::lock::{LockMarks, PADLOCK};
+use crate::families::cluster::manager;
+use crate::families::service::figure as tiers;
+use crate::families::service::stage::GaugeChoice;
 use crate::playback::captions;
 use crate::stage::layout::{RouterKind, StageLayout, StageOptions};
-use crate::stage::lock::{LockMarks, PADLOCK};
 use crate::stage::marks::Shape;
-use crate::stage::service::GaugeChoice;
-use crate::stage::{FailureLabel, HubLabel, Paths, Traffic, View, Wire, WireLabel, WireState, manager, spotlight};
+use crate::stage::{FailureLabel, HubLabel, Paths, Traffic, View, Wire, WireLabel, WireState, spotlight};
 
 /// The heights of the title and the legend.
 const HEADER_HEIGHT: f64 = 40.0;

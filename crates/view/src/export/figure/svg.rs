@@ -81,7 +81,7 @@ impl Paint {
         Self { fill: "", stroke, width, dashes: "" }
     }
 
-    pub(super) const fn framed(self, stroke: &'static str, width: f64) -> Self {
+    pub(crate) const fn framed(self, stroke: &'static str, width: f64) -> Self {
         Self { stroke, width, ..self }
     }
 
@@ -194,7 +194,7 @@ impl<'a> Svg<'a> {
         self.paint(paint);
     }
 
-    pub(super) fn path(&mut self, d: &str, paint: Paint) {
+    pub(crate) fn path(&mut self, d: &str, paint: Paint) {
         let _ = write!(self.text, "<path d=\"{d}\"");
         self.paint(paint);
     }

@@ -1,19 +1,27 @@
 //! Ensembles and clusters.
 
+pub mod cards;
+pub(crate) mod form;
+pub(crate) mod lease;
+pub mod lock;
+pub mod manager;
+pub(crate) mod member;
+pub(crate) mod quorum;
+
 use ha_lab_engine::explain::Situation;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::{Ha, Part};
-use ha_lab_text::stage::manager::{ShardNews, texts};
+use ha_lab_text::families::cluster::manager::{ShardNews, texts};
 use ha_lab_text::{Names, NodeActivity};
 
+use self::cards::{active_routes, activity, routes};
+use self::manager::Plan;
+use self::manager::news::of_shards;
 use super::{Routes, Stage};
-use crate::stage::card::cluster::{active_routes, activity, routes};
 use crate::stage::card::node::{membership, only_node};
 use crate::stage::card::text::SLIM;
 use crate::stage::layout::{Placement, StageOptions};
-use crate::stage::manager::Plan;
-use crate::stage::manager::news::of_shards;
 use crate::stage::{Card, Subset, View};
 
 /// Below this width, a balancer's routes are written without spaces.

@@ -1,14 +1,22 @@
 //! Pools and services.
 
+pub(crate) mod figure;
+pub(crate) mod form;
+pub(crate) mod marks;
+pub mod pool_cards;
+pub(crate) mod pool_form;
+pub mod stage;
+pub mod tier_facts;
+
 use ha_lab_engine::player::Player;
 use ha_lab_sim::World;
 use ha_lab_systems::ha::Ha;
 use ha_lab_text::Names;
 
+use self::pool_cards::active_routes;
+use self::stage::{Plan, picture};
 use super::{Routes, Stage};
-use crate::stage::card::pool::active_routes;
 use crate::stage::layout::StageOptions;
-use crate::stage::service::{Plan, picture};
 use crate::stage::waiting::Waiting;
 use crate::stage::{Picture, Subset, View};
 

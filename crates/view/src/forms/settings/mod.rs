@@ -17,10 +17,9 @@ mod unit;
 use std::borrow::Cow;
 
 pub use draft::Draft;
-use ha_lab_engine::scenario::Stateless;
 use ha_lab_engine::scenario::{
     Backup, Decision, Dns, Fallback, LENGTHS, Lease, MinReplicas, Proxy, Replication, RetryBudget, Router, Setup,
-    SilenceLimit, Stonith, parse_lenient, to_value,
+    SilenceLimit, Stateless, Stonith, parse_lenient, to_value,
 };
 use ha_lab_systems::ha::service::ServiceConfig;
 use ha_lab_systems::sort;
@@ -36,12 +35,9 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 pub use unit::Unit;
 
-use crate::forms::cluster as cluster_form;
-use crate::forms::machines as machines_form;
-use crate::forms::persistence as persistence_form;
-use crate::forms::pool as pool_form;
-use crate::forms::schedule as schedule_form;
-use crate::forms::service as service_form;
+use crate::families::cluster::form as cluster_form;
+use crate::families::service::{form as service_form, pool_form};
+use crate::forms::{machines as machines_form, persistence as persistence_form, schedule as schedule_form};
 
 /// A tab of the form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -352,7 +348,7 @@ pub fn fields(document: &Value, page: Page, lang: Lang) -> Vec<Field> {
             return system_fields(document, page, lang);
         }
         Page::Apps => service_form::apps(&mut form, lang),
-        Page::Kubernetes => super::kubernetes::fields(&mut form, lang),
+        Page::Kubernetes => crate::families::kubernetes::form::fields(&mut form, lang),
         Page::Cache => service_form::cache(&mut form, lang),
         Page::Dependency => service_form::dependency(&mut form, lang),
         Page::Router => router(&mut form, lang),
@@ -376,7 +372,7 @@ pub(crate) fn system_fields(document: &Value, page: Page, lang: Lang) -> Vec<Fie
         Page::Failover => failover(&mut form, lang),
         Page::Balancer => pool_form::fields(&mut form, lang),
         Page::Machines => machines_form::fields(&mut form, lang),
-        Page::Kubernetes => super::kubernetes::numbers(&mut form),
+        Page::Kubernetes => crate::families::kubernetes::form::numbers(&mut form),
         _ => unreachable!("{page:?} has no quick settings"),
     }
     form.fields

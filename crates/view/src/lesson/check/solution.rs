@@ -4,10 +4,10 @@ use ha_lab_engine::lesson::Step;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_study::judge::{GradedRun, RUNS, Submission};
 use ha_lab_text::Lang;
-use ha_lab_text::lesson::challenge::unfit;
 use ha_lab_text::lesson::check as i18n;
 
 use super::{Finding, Results};
+use crate::text::judge::unfit;
 
 pub(super) const KIND: &str = "solution";
 

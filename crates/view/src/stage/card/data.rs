@@ -4,18 +4,19 @@ use ha_lab_engine::explain::chain::Chain;
 use ha_lab_engine::scenario::StagePart;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
-use ha_lab_text::stage::cluster::member_numbers;
+use ha_lab_text::families::cluster::cards::member_numbers;
 use ha_lab_text::stage::gist;
 use ha_lab_text::{MemberActivity, NodeActivity, doing, doing_briefly};
 
 use super::{Card, Control, Form, Gauge};
 use crate::families;
-use crate::stage::card::cluster::{self, ShardRole, WorkerStatus, member_view};
+use crate::families::cluster::cards::{ShardRole, WorkerStatus, member_view};
+use crate::families::cluster::{cards as cluster, manager};
+use crate::stage::View;
 use crate::stage::card::node::{Health, NodeView, nodes};
 use crate::stage::card::simple::{self, ballots, must_rejoin, timer_bar};
 use crate::stage::card::text::{Badge, Icon, Tone, warning};
 use crate::stage::layout::Density;
-use crate::stage::{View, manager};
 
 impl View<'_> {
     /// Returns the cards of all data nodes. A pool has none.

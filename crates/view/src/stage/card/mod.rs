@@ -1,18 +1,13 @@
 //! The card of a machine: its icon, name and role, one line of state, at most one mechanism, and Kill.
 
-pub(super) mod checks;
-pub mod cluster;
+pub(crate) mod checks;
 mod data;
 mod faults;
 mod inset;
-pub(crate) mod lease;
 pub mod log;
 pub mod marks;
-pub(crate) mod member;
 pub mod node;
 pub(crate) mod parts;
-pub mod pool;
-pub(crate) mod quorum;
 pub(crate) mod script;
 pub mod simple;
 pub mod text;
@@ -22,13 +17,13 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::{Layout, Node, Part};
 
-use self::cluster::ShardView;
 pub use self::inset::Inset;
 use self::marks::Marks;
 pub use self::parts::{Parts, TextBox};
 use self::simple::Ballots;
 use super::View;
 use crate::drawing::geometry::Rect;
+use crate::families::cluster::cards::ShardView;
 use crate::stage::card::node::Health;
 use crate::stage::card::text::{Badge, Flag, Icon, Tone};
 use crate::stage::marks::Tint;
@@ -170,7 +165,7 @@ fn icon(layout: &Layout, part: Part) -> Icon {
 
 impl View<'_> {
     /// Returns a compact card that only says whether its machine is running.
-    pub(super) fn card(&self, machine: MachineId) -> Card {
+    pub(crate) fn card(&self, machine: MachineId) -> Card {
         let (world, layout) = (self.player.world(), &self.player.world().config().layout);
         let (part, health) = (layout.part(machine), Health::of(world.machine(machine).status()));
         let badge = self.formatter().not_running_badge(machine, health);

@@ -12,9 +12,9 @@ use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_text::{MemberActivity, NodeActivity};
 
 use crate::families;
-use crate::stage::card::cluster;
+use crate::families::cluster::cards as cluster;
+use crate::families::cluster::member::member_state;
 use crate::stage::card::log::LogView;
-use crate::stage::card::member::member_state;
 
 /// A machine's status, simplified for display.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

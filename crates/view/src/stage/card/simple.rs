@@ -17,7 +17,7 @@ use ha_lab_text::stage::gist;
 use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity};
 
 use crate::data::replicas;
-use crate::stage::card::lease::Lease;
+use crate::families::cluster::lease::Lease;
 use crate::stage::card::log::ring;
 use crate::stage::card::node::{Health, NodeView, countdown};
 use crate::stage::partition::Cuts;
@@ -219,7 +219,7 @@ fn special_role(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'stat
 pub(crate) fn timer_fill(world: &World<Ha>, id: MachineId) -> f64 {
     let machine = world.machine(id);
     if world.config().shape().is_managed() && world.config().layout.data.contains(&id) {
-        let lease = crate::stage::card::cluster::lease_left(world, machine);
+        let lease = crate::families::cluster::cards::lease_left(world, machine);
         return lease.map_or(0.0, |(left, length)| (left as f64 / length.max(1) as f64).min(1.0));
     }
     countdown(machine)

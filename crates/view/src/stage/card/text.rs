@@ -6,13 +6,13 @@ use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_text::stage::{cluster as say, manager};
+use ha_lab_text::families::cluster::{cards as say, manager};
 use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, Terminology, machine_status, role, role_briefly, text};
 
-use crate::stage::card::cluster::{MemberView, ShardRole, WorkerStatus, WorkerView as ClusterWorkerView};
-use crate::stage::card::lease::Lease;
+use crate::families::cluster::cards::{MemberView, ShardRole, WorkerStatus, WorkerView as ClusterWorkerView};
+use crate::families::cluster::lease::Lease;
+use crate::families::service::pool_cards::WorkerView;
 use crate::stage::card::node::{Health, NodeView};
-use crate::stage::card::pool::WorkerView;
 use crate::stage::layout::Density;
 
 /// The color scheme of a status.

@@ -21,12 +21,12 @@ use crate::stage::waiting::{Waiting, WaitingLinks};
 
 /// What a picture is read from.
 struct Source<'a> {
-    view: View<'a>,
+    pub(crate) view: View<'a>,
     player: &'a Player,
-    world: &'a World<Ha>,
-    stage: &'a StageLayout,
-    names: &'a Names,
-    lang: Lang,
+    pub(crate) world: &'a World<Ha>,
+    pub(crate) stage: &'a StageLayout,
+    pub(crate) names: &'a Names,
+    pub(crate) lang: Lang,
     /// Each client group or router, and the machine to which it currently sends requests.
     routes: Vec<(MachineId, Option<MachineId>)>,
 }

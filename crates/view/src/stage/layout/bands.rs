@@ -7,7 +7,7 @@ use super::columns::{Column, Item, band_range};
 use super::links::{Wiring, arc_depth};
 use super::{Area, AreaKind, Density, Hub, Placement, RouterKind, StageLayout, StageOptions, manager_box};
 use crate::drawing::geometry::{Point, Rect};
-use crate::stage::manager::Shape;
+use crate::families::cluster::manager::Shape;
 
 const NARROW_WIDTH: f64 = 600.0;
 /// The height of every box but a data node's card and a hub.

@@ -7,7 +7,7 @@ use super::bands::{AREA_BOTTOM, LABEL_HEIGHT};
 use super::columns::{Column, Home};
 use super::{AreaKind, Placement, StageLayout, StageOptions, Wiring};
 use crate::drawing::geometry::Rect;
-use crate::stage::manager::{Plan, Shape};
+use crate::families::cluster::manager::{Plan, Shape};
 
 /// The distance between a panel and the right edge of its column, and the top and bottom of the stage.
 const MARGINS: (f64, f64) = (10.0, 4.0);

@@ -21,9 +21,9 @@ pub(crate) use self::links::{Wiring, arc_depth};
 pub use self::options::StageOptions;
 use crate::drawing::geometry::{Path, Point, Rect};
 use crate::families;
+use crate::families::service::stage::ServiceStage;
 use crate::stage::Subset;
 use crate::stage::layout::network::Network;
-use crate::stage::service::ServiceStage;
 
 /// How much a node's card shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -162,7 +162,7 @@ pub struct StageLayout {
     /// What is drawn of the system.
     pub subset: Subset,
     /// The manager's box.
-    pub manager: Option<Box<super::manager::Frame>>,
+    pub manager: Option<Box<crate::families::cluster::manager::Frame>>,
 }
 
 /// How far a message gets into the gap of a partition.

@@ -10,9 +10,10 @@ use ha_lab_text::Names;
 use super::Density;
 use crate::export::figure::{TextStyle, width};
 use crate::families;
+use crate::families::cluster::manager;
+use crate::families::service::stage::Plan;
 use crate::stage::partition::Cuts;
-use crate::stage::service::Plan;
-use crate::stage::{Subset, manager, reduced};
+use crate::stage::{Subset, reduced};
 
 /// The inputs of [`StageLayout::with_options`](super::StageLayout::with_options). The default is short names,
 /// without zones or a partition.

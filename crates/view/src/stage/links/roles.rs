@@ -13,8 +13,8 @@ use ha_lab_text::stage::links::texts;
 use ha_lab_text::{Lang, MemberActivity, NodeActivity};
 
 use crate::data::replicas::replication;
+use crate::families::cluster::cards::member_view;
 use crate::stage::card::checks::{backend, holds_vip};
-use crate::stage::card::cluster::member_view;
 use crate::stage::card::node::current_routes;
 
 /// What a link carries. Of several on one link, the first in this order names it.

@@ -5,9 +5,9 @@ use ha_lab_systems::ha::Layout;
 
 use super::plan::{Plan, Row};
 use crate::drawing::geometry::Rect;
+use crate::families::cluster::manager::Shape;
 use crate::stage::Subset;
 use crate::stage::layout::{Area, AreaKind, Density, Placement, StageLayout, StageOptions, arc_depth};
-use crate::stage::manager::Shape;
 
 const MARGIN: f64 = 6.0;
 const CARD_GAP: f64 = 8.0;

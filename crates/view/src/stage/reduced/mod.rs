@@ -18,11 +18,11 @@ use ha_lab_text::text;
 
 pub(crate) use self::plan::Plan;
 use super::{Card, Form, Gauge, Picture, View, database};
+use crate::families::cluster::lock::Lock;
 use crate::stage::card::checks::holds_vip;
 use crate::stage::card::node::Health;
 use crate::stage::card::text::{Badge, Icon, Tone};
 use crate::stage::layout::{Placement, StageLayout};
-use crate::stage::lock::Lock;
 use crate::stage::waiting::Waiting;
 
 /// What a reduced stage has besides its machines and links.

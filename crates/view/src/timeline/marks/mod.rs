@@ -1,7 +1,5 @@
 //! The timeline's marks: faults, repairs, commands and promotions, each with a label in words.
 
-mod service;
-
 use std::mem::discriminant;
 
 use ha_lab_engine::player::{Player, RecordedEvent};
@@ -22,6 +20,7 @@ use ha_lab_text::{
     traffic_mark, vip_mark, zone_mark,
 };
 
+use crate::families::service::marks as service;
 use crate::timeline::schedule_marks::list_names;
 
 const MAX_MARKS: usize = 160;
@@ -48,7 +47,7 @@ pub enum MarkKind {
 }
 
 #[derive(Clone, Copy, Debug)]
-enum What {
+pub(crate) enum What {
     Fault(Origin, Fault<Ha>),
     Promotion,
     /// A shard has a new owner.
@@ -70,11 +69,11 @@ enum What {
 
 /// An event that gets a mark.
 #[derive(Clone, Copy, Debug)]
-struct Marked {
-    at: SimTime,
-    order: u64,
-    what: What,
-    machine: Option<MachineId>,
+pub(crate) struct Marked {
+    pub(crate) at: SimTime,
+    pub(crate) order: u64,
+    pub(crate) what: What,
+    pub(crate) machine: Option<MachineId>,
 }
 
 /// A mark on the timeline.
@@ -141,7 +140,7 @@ impl TimelineMark {
         let words = match &self.what {
             What::Fault(origin, fault) => fault_mark(lang, *origin, fault, &names),
             What::Promotion => promotion_mark(lang, &names),
-            What::Takeover => ha_lab_text::stage::manager::takeover_mark(lang, &names),
+            What::Takeover => ha_lab_text::families::cluster::manager::takeover_mark(lang, &names),
             What::Survivor => ha_lab_text::data::survivor_mark(lang, &names),
             What::Recovery => recovery_mark(lang, &names),
             What::Command(name) => (*name).to_owned(),

@@ -6,9 +6,9 @@ use std::rc::Rc;
 use ha_lab_engine::lesson::{Step, Student, TaskName, Verdict};
 use ha_lab_engine::scenario::{Scenario, to_value};
 use ha_lab_study::judge::{GradedRun, Submission, graded_scenario};
-use ha_lab_text::lesson::challenge::unfit;
 use ha_lab_text::lesson::homework::{task, variant};
 use ha_lab_view::forms::settings::pointer;
+use ha_lab_view::text::judge::unfit;
 
 use super::solution::Work;
 use crate::language::{lang, localized, pick, tr};

@@ -70,7 +70,9 @@ pub(in super::super) fn path_of(keys: &str, is_pool: bool) -> Option<Path> {
     let start = if SERVICE_TIERS.contains(&first) {
         let section = Section::of(first, is_pool);
         let key = keys.next().filter(|key| !["nodes", "replicas"].contains(key)).or(section.count)?;
-        section.field(key).or_else(|| super::super::kubernetes::deployment_field(key).filter(|_| first == "app"))?
+        section
+            .field(key)
+            .or_else(|| crate::families::kubernetes::yaml::deployment_field(key).filter(|_| first == "app"))?
     } else {
         Path::default().key(field_named(first, names_in(&Path::default()))?)
     };

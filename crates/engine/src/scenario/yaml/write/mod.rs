@@ -16,7 +16,6 @@ pub use self::assignments::assignments;
 use self::service::Sections;
 pub(crate) use self::text::Item;
 use super::compile::Compiler;
-use super::kubernetes;
 use super::machines::Directory;
 use super::replication::omitted_replication_field;
 use super::router::{HAPROXY, READ_REPLICAS};
@@ -25,6 +24,7 @@ use super::schema::{Type, is_optional, names_in, type_of};
 use super::tier::options_path;
 use super::units::{Unit, field_of, short_key};
 use super::values::main_field;
+use crate::families::kubernetes::yaml as kubernetes;
 use crate::scenario::products::{Product, product};
 use crate::scenario::timings::merge;
 use crate::scenario::{

@@ -8,10 +8,9 @@ use super::super::section::{INGRESSES, SERVICE_TIERS, Section};
 use super::super::service::LAN;
 use super::text::Item;
 use super::{Entries, Writer, take_nodes};
-use crate::scenario::Setup;
+use crate::families::kubernetes::yaml::DEPLOYMENT;
 use crate::scenario::products::Product;
-use crate::scenario::yaml::kubernetes::DEPLOYMENT;
-use crate::scenario::{NameOf, Scenario, to_value};
+use crate::scenario::{NameOf, Scenario, Setup, to_value};
 
 /// The sections up to the app servers, in the order in which requests pass them.
 const FRONT: [&str; 6] = ["dns", "global_balancer", "keepalived", "load_balancers", "kubernetes", "app"];

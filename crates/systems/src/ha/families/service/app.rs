@@ -17,8 +17,6 @@ use super::config::ServiceConfig;
 use super::note::{Failure, FallbackKind, Note, Reporter};
 use super::popularity::Popularity;
 use super::tier::Hop;
-use crate::ha::GrayFailure;
-use crate::ha::Stop;
 use crate::ha::config::{Config, SystemKind};
 use crate::ha::inspect::Role;
 use crate::ha::kubernetes::{self, PodSpec, ProbeTarget};
@@ -31,6 +29,7 @@ use crate::ha::program::Program;
 use crate::ha::protection::Guard;
 use crate::ha::system::Ha;
 use crate::ha::wait::{Goal, Query, Timeout, Wait};
+use crate::ha::{GrayFailure, Stop};
 
 /// An app server.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

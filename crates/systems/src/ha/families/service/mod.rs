@@ -30,8 +30,7 @@ pub(in crate::ha) use note::Reporter;
 pub use note::{CallResult, Failure, FallbackKind, Note};
 pub use placement::Placement;
 pub(crate) use popularity::Popularity;
-pub use tier::TierDescriptor;
-pub use tier::{Hop, ServiceLayout, Tier};
+pub use tier::{Hop, ServiceLayout, Tier, TierDescriptor};
 
 use std::rc::Rc;
 

@@ -5,9 +5,8 @@
 
 use ha_lab_sim::{CloseReason, Domain, LocalTime, MachineId, Micros, Outbox, Rng};
 
-use super::Member;
 use super::view::{self, TICK_US};
-use super::{Peer, Timer, members};
+use super::{Member, Peer, Timer, members};
 use crate::ha::master_standby::DataNode;
 use crate::ha::message::Timer as NodeTimer;
 use crate::ha::system::Ha;

@@ -10,8 +10,7 @@
 
 use ha_lab_sim::{LocalTime, Micros, Outbox};
 
-use super::Member;
-use super::{Alive, Message, Note, SUSPICION_US, Timer, join, majority_of, members, send, set_timer};
+use super::{Alive, Member, Message, Note, SUSPICION_US, Timer, join, majority_of, members, send, set_timer};
 use crate::ha::decision::{Decision, Explain as _, Reason, Role};
 use crate::ha::master_standby::{DataNode, State};
 use crate::ha::message::Timer as NodeTimer;

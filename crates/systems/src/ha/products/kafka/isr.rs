@@ -5,8 +5,7 @@
 
 use ha_lab_sim::{LocalTime, Micros, Outbox};
 
-use super::Replica;
-use super::runs;
+use super::{Replica, runs};
 use crate::ha::config::{Config, Fallback, ReplicationMode};
 use crate::ha::limits::{ABOVE_HIGH_WATERMARK, Limit};
 use crate::ha::manager::registry::Registry;

@@ -2,8 +2,7 @@
 
 use ha_lab_sim::{LocalTime, MachineId, Outbox};
 
-use crate::ha::config::Config;
-use crate::ha::config::ReplicationMode;
+use crate::ha::config::{Config, ReplicationMode};
 use crate::ha::master_standby::{DataNode, State};
 use crate::ha::message::{InSync, Pos, RequestId, Timer};
 use crate::ha::note::{Note, StepDown};

@@ -12,8 +12,7 @@ pub mod shutdown;
 
 use ha_lab_sim::{LocalTime, MachineId, Micros};
 
-use crate::ha::config::Decision;
-use crate::ha::config::{Config, SilenceLimit};
+use crate::ha::config::{Config, Decision, SilenceLimit};
 use crate::ha::master_standby::DataNode;
 use crate::ha::parts::durable::Durable;
 use crate::ha::product::ProductKind;

@@ -14,8 +14,9 @@ pub use election::refusal;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::note::Note;
 
-use crate::inspector::log::{agent, ensemble, sentinel};
-use crate::stage::pool;
+use crate::families::cluster::ensemble;
+use crate::families::service::pool;
+use crate::inspector::log::{agent, sentinel};
 use crate::{Lang, Names, Terminology};
 
 /// Returns the log message for a note that `machine` wrote, in one or two sentences.

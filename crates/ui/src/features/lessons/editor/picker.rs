@@ -72,7 +72,7 @@ pub(super) fn fields(editor: &Editor, lab: &Lab, index: usize, step: &Step, link
                 onchange={link.reform(move |_| declare(index, Declaration::TogglePart(part)))} />{ say::part(lang, part) }</label>
         }
     };
-    let (parts, has_lock) = (picker::parts(config), ha_lab_view::stage::lock::exists(config));
+    let (parts, has_lock) = (picker::parts(config), ha_lab_view::families::cluster::lock::exists(config));
     let kinds: Vec<Cards> = Cards::ALL.into_iter().filter(|cards| *cards != Cards::Lock || has_lock).collect();
     let selected = kinds.iter().position(|cards| *cards == step.drawing.cards).unwrap_or_default();
     let options: Html = (kinds.iter().enumerate())

@@ -3,10 +3,11 @@
 use ha_lab_engine::lesson::Step;
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
 use ha_lab_study::{MergedResults, Task};
-use ha_lab_text::lesson::challenge::{instead, unfit};
+use ha_lab_text::lesson::challenge::instead;
 use ha_lab_text::lesson::{claimed, found};
 use ha_lab_text::start_misses;
 use ha_lab_view::lesson::Draft;
+use ha_lab_view::text::judge::unfit;
 use yew::{Html, html};
 
 use super::{DraftMsg, Msg};

@@ -6,6 +6,7 @@ use ha_lab_text::lesson::challenge as i18n;
 use ha_lab_text::playback::limit::first_in_runs;
 use ha_lab_view::forms::settings::field_of;
 use ha_lab_view::lesson::{Playback, either};
+use ha_lab_view::text::judge::unfit;
 use yew::{Callback, Html, html};
 
 use super::challenge::{ChallengeMsg, OpenChallenge, is_solved};
@@ -189,7 +190,7 @@ fn obstacle(open: &OpenChallenge, lab: &Lab) -> Option<String> {
             .iter()
             .any(|problem| groups.iter().any(|(_, shown)| field_of(shown, &problem.path).is_some()));
         let elsewhere = InvalidSolution::Invalid(ha_lab_engine::scenario::Problems(draft.problems.clone()));
-        return Some(if is_at_field { w.invalid.to_owned() } else { i18n::unfit(lab.lang(), &elsewhere) });
+        return Some(if is_at_field { w.invalid.to_owned() } else { unfit(lab.lang(), &elsewhere) });
     }
-    Some(i18n::unfit(lab.lang(), open.grading.as_ref()?.as_ref().err()?))
+    Some(unfit(lab.lang(), open.grading.as_ref()?.as_ref().err()?))
 }

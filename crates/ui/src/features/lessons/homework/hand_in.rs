@@ -86,7 +86,7 @@ pub fn dialog(state: &Homework, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Op
         Some(Ok(grading)) if grading.finished == RUNS => {
             ha_lab_text::lesson::challenge::judged(lab.lang(), grading.failed, RUNS).into()
         }
-        Some(Err(why)) => ha_lab_text::lesson::challenge::unfit(lab.lang(), why).into(),
+        Some(Err(why)) => ha_lab_view::text::judge::unfit(lab.lang(), why).into(),
         _ => w.untested.into(),
     };
     let hand_in = HandIn::new(student.clone(), open.task.clone(), open.variant, open.attempt.session(&open.step));

@@ -1,8 +1,8 @@
 //! The lab's caption in a lesson. It narrates the run once that has left the moment which the step's text describes.
 
 use ha_lab_text::unbroken;
+use ha_lab_view::families::cluster::lock;
 use ha_lab_view::lesson::Playback;
-use ha_lab_view::stage::lock;
 use yew::{Html, html};
 
 use crate::core::Lab;

@@ -4,10 +4,10 @@ mod slider;
 mod zones;
 
 use ha_lab_engine::scenario::Action;
-use ha_lab_text::stage::service::metrics_tip;
+use ha_lab_text::families::service::stage::metrics_tip;
 use ha_lab_view::drawing::fixed::tenths;
 use ha_lab_view::drawing::geometry::Rect;
-use ha_lab_view::stage::service::{Heading, Label, ServiceStage, Tiers};
+use ha_lab_view::families::service::stage::{Heading, Label, ServiceStage, Tiers};
 use yew::{Callback, Html, html};
 
 use self::slider::LoadSlider;

@@ -1,7 +1,7 @@
 //! The clients' load slider. A drag is one action, which is applied when it ends.
 
 use ha_lab_engine::scenario::Action;
-use ha_lab_view::stage::service::Load;
+use ha_lab_view::families::service::stage::Load;
 use web_sys::HtmlInputElement;
 use yew::{Callback, Component, Context, Html, Properties, TargetCast as _, html};
 

@@ -1,7 +1,7 @@
 //! The zones of a service, and the buttons that fail them, cut their links and move traffic.
 
 use ha_lab_engine::scenario::Action;
-use ha_lab_view::stage::service::{Tiers, Zone, ZoneLink};
+use ha_lab_view::families::service::stage::{Tiers, Zone, ZoneLink};
 use yew::{Callback, Html, html};
 
 use super::{label, opener};

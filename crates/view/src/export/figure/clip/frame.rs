@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 use ha_lab_engine::player::{Pace, Player};
 use ha_lab_text::{Lang, Names};
 
-use super::footer;
-use super::{ClipOptions, WIDTHS};
+use super::{ClipOptions, WIDTHS, footer};
 use crate::drawing::geometry::{Point, Rect};
 use crate::export::figure::headline::{self, Headline};
 use crate::export::figure::plain::{WIRE_HEIGHT, lay_out};
@@ -14,6 +13,7 @@ use crate::export::figure::stage::Scene;
 use crate::export::figure::svg::{Paint, Svg, TextStyle};
 use crate::export::figure::timeline::Timeline;
 use crate::export::figure::{FigureOptions, heading, legend, logs};
+use crate::families::service::stage::{Condition, conditions};
 use crate::playback::narration::{Narration, Progress};
 use crate::stage::card::node::is_probe_message;
 use crate::stage::card::text::Icon;
@@ -21,7 +21,6 @@ use crate::stage::layout::StageLayout;
 use crate::stage::legend::Key;
 use crate::stage::marks::{Shape, mark};
 use crate::stage::partition::Cuts;
-use crate::stage::service::{Condition, conditions};
 
 /// The measures of the wide or the narrow layout. A frame is laid out at `width`, and then scaled to its size in pixels.
 #[derive(Clone, Copy, Debug)]

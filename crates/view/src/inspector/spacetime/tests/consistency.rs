@@ -13,11 +13,11 @@ use ha_lab_text::{Lang, Names, event};
 
 use super::{HEIGHT, Recorder, WIDTH, open};
 use crate::drawing::geometry::Point;
+use crate::families::cluster::cards::member_view;
 use crate::inspector::selection::{just_now, last_change, place};
 use crate::inspector::spacetime::{EventKind, LaneState, Location, Renderer, Spacetime};
 use crate::inspector::state_diagram::State;
 use crate::inspector::state_machine::StateMachine;
-use crate::stage::card::cluster::member_view;
 use crate::stage::card::node::{Health, nodes};
 use crate::stage::layout::{RouterKind, StageLayout};
 use crate::stage::marks::{Shape, Tint};

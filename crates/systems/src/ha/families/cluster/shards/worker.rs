@@ -24,12 +24,11 @@ use shutdown::Shutdown;
 use crate::ha::GrayFailure;
 use crate::ha::config::Config;
 use crate::ha::inspect::Role;
-use crate::ha::manager::ClusterConfig;
-use crate::ha::manager::LogRef;
 use crate::ha::manager::registry::{
     self, Registrar, RegistrarUpdate, Registry, RegistryCommand, Shard, ShardReport, ShardReports,
 };
 use crate::ha::manager::tree::Contender;
+use crate::ha::manager::{ClusterConfig, LogRef};
 use crate::ha::master_standby::{DataNode, ManagerUpdate};
 use crate::ha::message::{Answer, Command, Message, NodeTimer, Pos, Timer};
 use crate::ha::note::StepDown;

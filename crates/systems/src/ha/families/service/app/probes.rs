@@ -3,11 +3,10 @@
 use ha_lab_sim::{Input, LocalTime, MachineId, Outbox, Wire};
 
 use super::App;
-use crate::ha::Program as _;
 use crate::ha::kubernetes::ProbeTarget;
 use crate::ha::message::{Message, Op, OpKind, RequestId};
 use crate::ha::parts::caller::{Call, Ended};
-use crate::ha::{GrayFailure, Ha};
+use crate::ha::{GrayFailure, Ha, Program as _};
 
 /// The owner of a probe's database call, which has no worker.
 pub(super) const NO_WORKER: u16 = u16::MAX;

@@ -13,8 +13,7 @@ use std::rc::Rc;
 use ha_lab_sim::{Domain, Input, LocalTime, MachineId, Micros, Outbox, Rng};
 
 use super::config::{Service, WorkerConfig};
-use crate::ha::config::Config;
-use crate::ha::config::SystemKind;
+use crate::ha::config::{Config, SystemKind};
 use crate::ha::inspect::Role;
 use crate::ha::limits::{Limit, WORK_SLOTS};
 use crate::ha::message::{Answer, Command, Message, Pos, Timer};

@@ -10,7 +10,6 @@ use ha_lab_sim::{
 };
 
 use super::super::{Note, Registrar, Registry, RegistryCommand, Revision};
-use crate::ha::Program as _;
 use crate::ha::config::{
     ClientConfig, Decision, Detection, Durability, Fallback, Fencing, NodeConfig, Part, Replication, ReplicationMode,
     Router, SilenceLimit, Standby, SystemKind,
@@ -20,7 +19,7 @@ use crate::ha::manager::{
     zab,
 };
 use crate::ha::message::{Brief, Command, Message, Timer};
-use crate::ha::{Config, Durable, Ha, Layout, Write, note};
+use crate::ha::{Config, Durable, Ha, Layout, Program as _, Write, note};
 
 pub const MS: Micros = 1_000;
 pub const S: Micros = 1_000 * MS;

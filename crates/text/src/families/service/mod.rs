@@ -1,0 +1,6 @@
+//! The texts of pools and services.
+
+pub(crate) mod labels;
+pub mod pool;
+pub mod stage;
+pub mod tier_facts;
