@@ -54,6 +54,7 @@ fn text_files_are_clean() {
 fn chinese_has_one_word_for_a_shards_owner() {
     let has_other_word = |file: &Path| ["所有者", "属主", "拥有者"].iter().any(|word| read(file).contains(word));
     let violations: Vec<_> = files("crates/text/src", &["rs"])
+        .chain(files("crates/view/src/text", &["rs"]))
         .filter(|file| has_other_word(file))
         .map(|file| format!("{}:1: call a shard's owner 归属节点", relative(&file)))
         .collect();

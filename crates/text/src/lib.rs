@@ -1,4 +1,4 @@
-//! All user-facing text of the lab, in English and Chinese.
+//! Most user-facing text of the lab, in English and Chinese.
 //!
 //! Fixed texts are struct fields ([`Texts`], [`Options`], [`Actions`], [`MetricLabels`]), so a missing translation is a
 //! compile error. Other texts are functions. For example, [`event`] returns the log message for any

@@ -8,6 +8,7 @@ pub mod cli;
 #[cfg(feature = "checkers")]
 pub mod linearizability;
 pub mod sampling;
+pub mod typography;
 
 /// Whether tests rewrite the files that they generate, instead of comparing them.
 pub fn is_updating() -> bool {

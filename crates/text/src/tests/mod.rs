@@ -15,7 +15,6 @@ mod quoted_log;
 mod registry;
 mod sentinels;
 mod service;
-mod typography;
 
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario, Target, presets};
 use ha_lab_sim::{CloseReason, Event, Fault, Loss, MachineId, Origin, Retention, SimTime, Status, Ticket, Wire};
@@ -24,8 +23,8 @@ use ha_lab_systems::ha::message::{Brief, Command, InSync, Kind, OpKind, Pos, Ref
 use ha_lab_systems::ha::note::{AgentNote, Deferral, FencedBy, Note, Outcome, Stale, StepDown};
 use ha_lab_systems::ha::{Ha, Layout};
 use ha_lab_systems::measure::Health;
+use ha_lab_test_support::typography::{self, is_han};
 
-use self::typography::{check_sentence, is_han, typography_error};
 use super::*;
 
 fn names() -> Names {
@@ -34,6 +33,16 @@ fn names() -> Names {
 
 fn m(index: usize) -> MachineId {
     MachineId::from_index(index)
+}
+
+fn typography_error(lang: Lang, text: &str) -> Option<String> {
+    typography::error(lang == Lang::Zh, text)
+}
+
+fn check_sentence(context: &str, render: impl Fn(Lang) -> String) {
+    for lang in Lang::ALL {
+        typography::assert_sentence(lang == Lang::Zh, &render(lang), context);
+    }
 }
 
 fn notes() -> Vec<Note> {

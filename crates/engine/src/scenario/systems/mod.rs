@@ -1,4 +1,4 @@
-//! The supported architectures, one per submodule.
+//! The supported architectures. Those of other families than master-standby are in `families`.
 //!
 //! [`Setup`] lists them. Each one's options implement [`System`], which covers everything that differs between them:
 //! machine layout, process configuration and validation. Other code uses that trait or the [`Shape`] instead of

@@ -147,7 +147,7 @@ fn worker_status(status: WorkerStatus) -> &'static str {
 }
 
 #[cfg(test)]
-pub(super) mod tests {
+pub(crate) mod tests {
     use ha_lab_engine::player::Player;
     use ha_lab_text::{Lang, Names};
 

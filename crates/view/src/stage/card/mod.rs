@@ -1,7 +1,7 @@
 //! The card of a machine: its icon, name and role, one line of state, at most one mechanism, and Kill.
 
 pub(crate) mod checks;
-mod data;
+pub(crate) mod data;
 mod faults;
 mod inset;
 pub mod log;

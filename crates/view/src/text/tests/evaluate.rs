@@ -118,7 +118,7 @@ fn every_shortfall_of_a_design_is_a_sentence_in_both_languages() {
         for lang in ha_lab_text::Lang::ALL {
             let note = choose::note(lang, verdict.design, &requirements).map(str::to_owned);
             for text in note.into_iter().chain([choose::replication(lang, verdict.replication)]) {
-                assert_eq!(ha_lab_text::tests::typography_error(lang, &text), None, "{name}: {text}");
+                assert_eq!(super::typography_error(lang, &text), None, "{name}: {text}");
             }
         }
     }

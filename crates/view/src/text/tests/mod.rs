@@ -2,13 +2,21 @@
 
 mod evaluate;
 mod predict;
-#[path = "../../../../text/src/tests/typography.rs"]
-mod typography;
 
+use ha_lab_test_support::typography;
 use ha_lab_text::Lang;
 
-use self::typography::{check_sentence, typography_error};
 use super::{choose, import, review, weak_spots};
+
+fn typography_error(lang: Lang, text: &str) -> Option<String> {
+    typography::error(lang == Lang::Zh, text)
+}
+
+fn check_sentence(context: &str, render: impl Fn(Lang) -> String) {
+    for lang in Lang::ALL {
+        typography::assert_sentence(lang == Lang::Zh, &render(lang), context);
+    }
+}
 
 #[test]
 fn fixed_texts_are_well_formed() {

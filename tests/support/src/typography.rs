@@ -1,13 +1,12 @@
-//! The rules of typography. The tests of `view/text` use them too.
+//! The rules of typography for English and Chinese texts.
 
-use super::Lang;
-
+/// Whether a character is Chinese.
 pub fn is_han(c: char) -> bool {
     ('\u{4e00}'..='\u{9fff}').contains(&c)
 }
 
 /// Returns the first typographic error in a text, if there is one.
-pub fn typography_error(lang: Lang, text: &str) -> Option<String> {
+pub fn error(is_chinese: bool, text: &str) -> Option<String> {
     let chars: Vec<char> = text.chars().collect();
     if text.contains(['{', '}']) {
         return Some("a brace is left over".into());
@@ -28,30 +27,26 @@ pub fn typography_error(lang: Lang, text: &str) -> Option<String> {
             return Some(format!("no space between Han and Latin: {a}{b}"));
         }
         let full = |c: char| "，。；：！？（）、“”".contains(c);
-        if lang == Lang::Zh && (full(a) && b == ' ' || a == ' ' && full(b)) {
+        if is_chinese && (full(a) && b == ' ' || a == ' ' && full(b)) {
             return Some(format!("a space beside full-width punctuation: {a}{b}"));
         }
     }
-    match lang {
-        Lang::En if chars.iter().any(|c| is_han(*c)) => Some("Han in English".into()),
-        Lang::Zh if !chars.iter().any(|c| is_han(*c)) => Some("no Han in Chinese".into()),
+    match (is_chinese, chars.iter().any(|c| is_han(*c))) {
+        (false, true) => Some("Han in English".into()),
+        (true, false) => Some("no Han in Chinese".into()),
         _ => None,
     }
 }
 
-pub fn check_sentence(context: &str, render: impl Fn(Lang) -> String) {
-    for lang in Lang::ALL {
-        let text = render(lang);
-        assert_eq!(typography_error(lang, &text), None, "{context}: {text}");
-        let end = if lang == Lang::En { '.' } else { '。' };
-        assert!(text.ends_with(end), "{context} ends without a full stop: {text}");
-        assert!(!text.ends_with("..") && !text.ends_with("。。"), "{context}: {text}");
-        if lang == Lang::En {
-            assert!(
-                !text.starts_with(|c: char| c.is_ascii_lowercase())
-                    || ["lb-", "app-", "cache-", "node-"].iter().any(|name| text.starts_with(name)),
-                "{context} starts with a lowercase letter: {text}"
-            );
-        }
-    }
+/// Asserts that a text is one or more well-formed sentences.
+#[track_caller]
+pub fn assert_sentence(is_chinese: bool, text: &str, context: &str) {
+    assert_eq!(error(is_chinese, text), None, "{context}: {text}");
+    assert!(text.ends_with(if is_chinese { '。' } else { '.' }), "{context} ends without a full stop: {text}");
+    assert!(!text.ends_with("..") && !text.ends_with("。。"), "{context}: {text}");
+    let starts_with_name = ["lb-", "app-", "cache-", "node-"].iter().any(|name| text.starts_with(name));
+    assert!(
+        is_chinese || starts_with_name || !text.starts_with(|c: char| c.is_ascii_lowercase()),
+        "{context} starts with a lowercase letter: {text}"
+    );
 }
