@@ -39,6 +39,29 @@ fn a_family_is_named_only_in_its_folders_and_the_lists() {
     assert_none(&sources.flat_map(|file| violations(&relative(&file), &code(&file))).collect::<Vec<_>>());
 }
 
+/// The families that shared code still asks for: each with the questions, and the number of lines outside `systems` that ask them.
+const ASKED_FOR: [(&str, &[&str], usize); 3] = [
+    ("cluster", &["Setup::Cluster", "SystemKind::Cluster", "SystemKind::Ensemble", ".ensemble()", ".cluster()"], 32),
+    ("kubernetes", &[".kubernetes()", "is_on_kubernetes", ".kubernetes.is_"], 60),
+    ("service", &["::Pool(", "::Stateless", "has_tiers()", ".service.is_"], 88),
+];
+
+#[test]
+fn shared_code_asks_no_more_often_for_the_other_families() {
+    let sources = ["crates", "src"].into_iter().flat_map(|folder| files(folder, &["rs"]));
+    let is_shared =
+        |path: &str| !["crates/systems/", "/families/", "/tests", "_tests.rs"].iter().any(|it| path.contains(it));
+    let shared: String = sources.filter(|file| is_shared(&relative(file))).map(|file| code(&file)).collect();
+    let counts = ASKED_FOR.map(|(family, questions, _)| {
+        (family, shared.lines().filter(|line| questions.iter().any(|question| line.contains(question))).count())
+    });
+    assert_eq!(
+        counts,
+        ASKED_FOR.map(|(family, _, lines)| (family, lines)),
+        "ask what the system can do instead, or lower the number in ASKED_FOR"
+    );
+}
+
 #[test]
 fn a_question_in_shared_code_is_found() {
     let question = "if scenario.paper_raft().is_some() {}";
