@@ -38,7 +38,7 @@ use self::homework::Homework;
 use self::player::{Change, LessonPlayer, card, chapter, javascript, page, prediction, subject};
 pub use self::player::{query_after_move, record_request};
 use self::presenter::Presenter;
-use crate::core::{Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots, Tab, migrations};
+use crate::core::{Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots, Tab, migrations};
 
 /// The fields of the query that open a lesson or a presentation.
 pub const QUERY_FIELDS: [&str; 4] = ["lesson", "scorm", "speaker", "hall"];

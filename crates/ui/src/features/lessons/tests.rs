@@ -7,6 +7,7 @@ use super::editor::DRAFT_KEY;
 use super::player::stored_progress;
 use super::*;
 use crate::browser::Store;
+use crate::core::Mode;
 use crate::core::{Controls, MainView};
 
 fn started(lab: &Lab) -> Lessons {
