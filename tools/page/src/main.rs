@@ -34,6 +34,8 @@ mod single;
 #[cfg(feature = "split")]
 mod split;
 mod texts;
+#[cfg(feature = "split")]
+mod types;
 mod worker;
 
 use std::env;

@@ -33,7 +33,7 @@ pub fn write(dist: &Path, linked: &Path) -> Result<()> {
     suffixes.insert(MAIN.into(), "_bg".into());
     let read_module = |name| {
         let module = by_name(&fs::read(work.join(format!("{name}.wasm")))?)?;
-        if name == MAIN { by_similarity(&module) } else { Ok(module) }
+        if name == MAIN { by_similarity(&module) } else { crate::types::prune(&module) }
     };
     let modules = suffixes.keys().map(read_module).collect::<Result<Vec<_>>>()?;
     let (bindings, loader) = (fs::read_to_string(work.join(BINDINGS))?, fs::read_to_string(work.join(LOADER))?);
