@@ -4,12 +4,13 @@ use ha_lab_engine::families;
 use ha_lab_engine::lesson::LINK_PREFIX;
 use ha_lab_engine::scenario::{Action, Scenario, loaded_presets};
 use ha_lab_engine::snapshot::{ComparedRun, Snapshot, SnapshotError, unpack};
+use ha_lab_view::lesson::is_chapter;
 use serde_json::Value;
 
 use super::session;
 use crate::browser::{self, Store};
 use crate::core::{Dialog, Effect, Event, HistoryEntry, Lab, MainView, Menu, Page, request};
-use crate::features::{Group, LESSON_FIELDS, LESSON_KEYS, LEVEL_FIELD, is_chapter};
+use crate::features::{Group, LESSON_FIELDS, LESSON_KEYS, LEVEL_FIELD};
 
 /// Returns the group without which an effect can't be applied.
 pub fn of_effect(effect: &Effect, lab: &Lab) -> Option<Group> {

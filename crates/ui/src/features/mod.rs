@@ -47,7 +47,7 @@ use ha_lab_view::stage::reduced;
 
 pub use self::code::LEVEL_FIELD;
 pub use self::lessons::{
-    EDITING_KEY, QUERY_FIELDS as LESSON_FIELDS, TAB_KEYS as LESSON_KEYS, is_chapter, query_after_move as lesson_query,
+    EDITING_KEY, QUERY_FIELDS as LESSON_FIELDS, TAB_KEYS as LESSON_KEYS, query_after_move as lesson_query,
     record_request as record_lesson_request,
 };
 use crate::core::{Lab, Registry};

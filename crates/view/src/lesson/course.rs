@@ -62,6 +62,12 @@ pub fn chapters() -> &'static [Chapter] {
     include!(concat!(env!("OUT_DIR"), "/chapters.rs"))
 }
 
+/// Whether a chapter has this name. Unlike [`chapters`], this doesn't add their headings to the page's main module.
+pub fn is_chapter(name: &str) -> bool {
+    let names: &[&str] = include!(concat!(env!("OUT_DIR"), "/chapter_names.rs"));
+    names.contains(&name)
+}
+
 /// The name of the chapter that has the challenges.
 pub const CHALLENGES: &str = "8-challenges";
 

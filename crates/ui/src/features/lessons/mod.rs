@@ -45,11 +45,6 @@ pub const QUERY_FIELDS: [&str; 4] = ["lesson", "scorm", "speaker", "hall"];
 /// The keys in the tab's storage from which a reload restores a lesson, the editor or a presentation.
 pub const TAB_KEYS: [&str; 3] = [player::LESSON_KEY, editor::EDITOR_KEY, presenter::CHANNEL_KEY];
 
-/// Whether a name is that of a chapter, which the player can start to show before the tools have arrived.
-pub fn is_chapter(name: &str) -> bool {
-    chapter::find(name).is_some()
-}
-
 /// Lets a split page use the editor, the presenter, homework and lessons in files.
 pub fn install_tools() {
     tools::install();
