@@ -230,10 +230,10 @@ pub fn loaded_presets() -> &'static [Preset] {
     if later::is_installed() { later::presets() } else { &FIRST }
 }
 
-/// Returns the built-in scenarios that have clients, and so a status and metrics. Those of the paper's Raft have none.
+/// Returns the built-in scenarios that have clients, and so a status and metrics.
 pub fn presets_with_clients() -> &'static [Preset] {
     static SOME: std::sync::OnceLock<Vec<Preset>> = std::sync::OnceLock::new();
-    SOME.get_or_init(|| presets().iter().copied().filter(|preset| !preset.name.starts_with("raft-")).collect())
+    SOME.get_or_init(|| presets().iter().copied().filter(|preset| preset.scenario().shape().has_clients).collect())
 }
 
 /// Returns the built-in scenario with this name.
@@ -256,7 +256,6 @@ mod tests {
             // Longer descriptions don't fit on the stage.
             let (en, zh) = (scenario.story.en.chars().count(), scenario.story.zh.chars().count());
             assert!(en <= 345 && zh <= 135, "{}: {en} and {zh} characters", preset.name);
-            assert_eq!(presets_with_clients().contains(preset), scenario.shape().has_clients, "{}", preset.name);
             // Slow playback stretches simulated time on screen.
             let on_screen_us = |us: u64| us * 1_000 / u64::from(scenario.view.speed_permille);
             let mut scheduled = scenario.faults.scheduled.iter();

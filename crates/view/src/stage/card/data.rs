@@ -21,10 +21,12 @@ use crate::stage::layout::Density;
 impl View<'_> {
     /// Returns the cards of all data nodes. A pool has none.
     pub(crate) fn data_cards(&self) -> Vec<Card> {
-        if !self.player.world().config().shape().has_roles() {
-            return Vec::new();
-        }
-        let usual = || nodes(self.player).iter().map(|node| self.with_program(self.node_card(node))).collect();
+        let usual = || {
+            if !self.player.world().config().shape().has_roles() {
+                return Vec::new();
+            }
+            nodes(self.player).iter().map(|node| self.with_program(self.node_card(node))).collect()
+        };
         families::of_system(self.player.world().config())
             .find_map(|family| family.data_cards(*self))
             .unwrap_or_else(usual)
