@@ -33,9 +33,8 @@ fn main() {
         POSITIONS.iter().find(|(own, _)| own == name).map_or(name.as_str(), |(_, key)| key).to_owned()
     });
     let chapters: String = names.iter().map(|name| chapter(course, name)).collect();
-    let quoted = names.iter().map(|name| format!("{name:?}")).collect::<Vec<_>>().join(", ");
-    let lists = [("chapters.rs", chapters), ("chapter_names.rs", quoted), ("topics.rs", topics(course))]
-        .map(|(file, items)| (file, format!("&[{items}]")));
+    let lists =
+        [("chapters.rs", chapters), ("topics.rs", topics(course))].map(|(file, items)| (file, format!("&[{items}]")));
     for (file, text) in lists.into_iter().chain([("outline.json", catalog_without_keywords())]) {
         let path = Path::new(&env::var("OUT_DIR").expect("Cargo sets OUT_DIR")).join(file);
         fs::write(path, text).expect("the file can be written");

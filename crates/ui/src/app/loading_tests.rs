@@ -201,22 +201,21 @@ fn the_course_starts_with_the_player_alone() {
 }
 
 #[test]
-fn every_chapter_plays_or_waits_for_the_tools_and_then_goes_on() {
-    for chapter in ha_lab_view::lesson::chapters() {
-        std::thread::spawn(|| {
-            let mut page = with_player(&format!("?lang=en&lesson={}", chapter.name));
-            for _ in 0..8 {
-                if page.lab().awaits_tools() {
-                    break;
-                }
-                page.press("PageDown");
-            }
-            assert_eq!(page.has("loading"), page.lab().awaits_tools(), "{}", chapter.name);
+fn each_step_of_the_first_chapter_plays_or_waits_for_the_tools_and_then_goes_on() {
+    let mut waits = 0;
+    for step in 1..=ha_lab_view::lesson::chapters()[0].steps {
+        // Each thread has its own browser.
+        let visit = std::thread::spawn(move || {
+            let mut page = with_player(&format!("?lang=en&lesson=1-availability&step={step}"));
+            page.try_press("PageDown");
+            let has_waited = page.lab().awaits_tools();
+            assert_eq!(page.has("loading"), has_waited, "step {step}");
             IS_ONLINE.set(true);
             page.apply(Effect::RetryLoading);
-            page.wait_until("the lesson goes on", |page| page.has("lesson-text") && !page.lab().awaits_tools());
-        })
-        .join()
-        .unwrap();
+            page.wait_until("the lesson goes on", |page| page.has("lesson") && !page.lab().awaits_tools());
+            has_waited
+        });
+        waits += usize::from(visit.join().unwrap());
     }
+    assert!(waits > 0);
 }

@@ -4,7 +4,7 @@ use ha_lab_engine::families;
 use ha_lab_engine::lesson::LINK_PREFIX;
 use ha_lab_engine::scenario::{Action, Scenario, loaded_presets};
 use ha_lab_engine::snapshot::{ComparedRun, Snapshot, SnapshotError, unpack};
-use ha_lab_view::lesson::is_chapter;
+use ha_lab_view::lesson::FIRST_CHAPTER;
 use serde_json::Value;
 
 use super::session;
@@ -87,17 +87,18 @@ pub fn of_address(lab: &Lab) -> Vec<Group> {
     }
     let (hash, is_startup) = (browser::hash(), !lab.has_started());
     let has_field = |name| is_startup && browser::query(name).is_some();
-    let has_chapter = is_startup && browser::query("lesson").is_some_and(|name| is_chapter(&name));
+    // Reading another lesson may take the other families, because that simulates the solutions of its tasks.
+    let starts_course = is_startup && browser::query("lesson").as_deref() == Some(FIRST_CHAPTER);
     let has_lesson = hash.starts_with(LINK_PREFIX)
         || HistoryEntry::current().is_some_and(|entry| entry.has_course_map || !entry.lesson.is_empty())
-        || LESSON_FIELDS.into_iter().any(|name| has_field(name) && !(name == "lesson" && has_chapter))
+        || LESSON_FIELDS.into_iter().any(|name| has_field(name) && !(name == "lesson" && starts_course))
         || is_startup && LESSON_KEYS.iter().any(|key| Store::Tab.get(key).is_some());
     let has_saved_twin = is_startup && session::twin().is_some();
     let needs = [
         (Group::Menus, lab.is_embedded() || is_startup && session::has_unlisted()),
         (Group::Families, !families::is_installed() && names_other_family(is_startup)),
         (Group::Embed, lab.is_embedded()),
-        (Group::Lessons, has_chapter),
+        (Group::Lessons, starts_course),
         (Group::Tools, lab.is_embedded() || has_lesson || is_comparison_or_hand_in() || has_saved_twin),
         (Group::Pages, Page::from_hash(&hash) != Page::Lab || hash.is_empty() && has_field("drill")),
         (Group::Code, is_startup && of_run(lab) == Some(Group::Code) || hash.is_empty() && has_field(LEVEL_FIELD)),

@@ -61,7 +61,7 @@ pub enum Group {
     Families,
     /// The frame and the API of an embedded lab.
     Embed,
-    /// The lesson player, which shows a chapter's first steps before the tools have arrived.
+    /// The lesson player, which shows the course's first steps before the tools have arrived.
     Lessons,
     /// The side panel's tabs, the dialogs and everything about lessons, including the player.
     Tools,

@@ -38,9 +38,12 @@ pub fn topics() -> &'static [Topic] {
 /// The name of the chapter that follows the guided drill, and ends the core path. Its optional steps are the FAQ.
 pub const SUMMARY: &str = "summary";
 
+/// The name of the chapter with which the course starts.
+pub const FIRST_CHAPTER: &str = "1-availability";
+
 /// The chapters that every reader should take, after "The first ten minutes".
 const CORE_PATH: [&str; 8] = [
-    "1-availability",
+    FIRST_CHAPTER,
     "2-master-and-standbys",
     "raft-election",
     "your-write",
@@ -60,12 +63,6 @@ impl Chapter {
 /// Returns all chapters, in order.
 pub fn chapters() -> &'static [Chapter] {
     include!(concat!(env!("OUT_DIR"), "/chapters.rs"))
-}
-
-/// Whether a chapter has this name. Unlike [`chapters`], this doesn't add their headings to the page's main module.
-pub fn is_chapter(name: &str) -> bool {
-    let names: &[&str] = include!(concat!(env!("OUT_DIR"), "/chapter_names.rs"));
-    names.contains(&name)
 }
 
 /// The name of the chapter that has the challenges.

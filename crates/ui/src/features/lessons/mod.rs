@@ -218,7 +218,7 @@ impl Lessons {
         self.effects.append(&mut self.player.take_effects());
     }
 
-    /// Opens the lesson in the address. Without the tools, that is a chapter of the course.
+    /// Opens the lesson in the address. Without the tools, that is the first chapter of the course.
     fn read_address(&mut self, lab: &mut Lab, link: &Link<Msg>) {
         if tools::is_installed() {
             return tools::read_address(self, lab, link);
