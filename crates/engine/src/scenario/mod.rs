@@ -74,7 +74,7 @@ pub(crate) use parse::parse_object;
 pub use parse::{MAX_BYTES, normalize_numbers, parse, parse_lenient, read_as, read_back};
 pub use presets::later::install as install_presets;
 pub(crate) use presets::parse_built_in;
-pub use presets::{Preset, Topic, loaded_presets, preset, presets, presets_with_clients};
+pub use presets::{Preset, Topic, loaded_presets, preset, preset_index, presets, presets_with_clients};
 pub(crate) use problem::MAX_PROBLEMS;
 pub use problem::{Actual, Expected, Mismatch, Rule};
 pub use problems::{Problem, Problems};

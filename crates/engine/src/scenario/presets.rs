@@ -230,6 +230,15 @@ pub fn loaded_presets() -> &'static [Preset] {
     if later::is_installed() { later::presets() } else { &FIRST }
 }
 
+/// Returns the position of a scenario in [`presets`]. In a constant, it adds no scenario to the page's main module.
+pub const fn preset_index(name: &str) -> usize {
+    let mut index = 0;
+    while !PRESETS[index].name.eq_ignore_ascii_case(name) {
+        index += 1;
+    }
+    index
+}
+
 /// Returns the built-in scenarios that have clients, and so a status and metrics.
 pub fn presets_with_clients() -> &'static [Preset] {
     static SOME: std::sync::OnceLock<Vec<Preset>> = std::sync::OnceLock::new();

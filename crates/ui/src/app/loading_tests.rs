@@ -219,3 +219,12 @@ fn each_step_of_the_first_chapter_plays_or_waits_for_the_tools_and_then_goes_on(
     }
     assert!(waits > 0);
 }
+
+#[test]
+fn the_cluster_example_is_offered_before_it_has_arrived() {
+    let mut page = offline("?lang=en");
+    page.click("see-cluster");
+    page.assert_says("loading", "Loading");
+    reconnect(&mut page);
+    assert!(page.lab().player().scenario().shape().is_managed());
+}

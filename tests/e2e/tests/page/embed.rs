@@ -326,8 +326,8 @@ fn inline_yaml_plays_by_itself_in_the_small_program_and_ends_with_a_replay_butto
     assert_eq!(browser.eval("return events.size.length"), 1, "the height has changed");
     let programs = "return inside('html').ownerDocument.defaultView.performance.getEntriesByType('resource')
         .map(({ name }) => name.split('/').pop().replace(/-[0-9a-f]{16}/, ''))
-        .filter(name => !/[.](js|css)$|_embed/.test(name))";
-    assert_eq!(browser.eval(programs), json!(["app_bg.wasm"]), "besides its own group");
+        .filter(name => !/[.](js|css)$|_embed|_families/.test(name))";
+    assert_eq!(browser.eval(programs), json!(["app_bg.wasm"]), "besides its own group, and that of etcd");
 }
 
 #[test]

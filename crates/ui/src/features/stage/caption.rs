@@ -1,5 +1,6 @@
 //! The caption above the picture, and below it the steps of a failover or a line about the scenario.
 
+use ha_lab_engine::scenario::preset_index;
 use ha_lab_engine::snapshot::base_preset;
 use ha_lab_text::families::cluster::manager;
 use ha_lab_text::{text, unbroken};
@@ -72,15 +73,14 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Renders the way from the first screen to the other architecture.
 fn cluster_link(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
-    let index = builtin_index("worker-crash")
-        .filter(|_| lab.is_default_scenario() && lab.is_editable() && !lab.is_embedded())?;
+    let is_offered = lab.is_default_scenario() && lab.is_editable() && !lab.is_embedded();
     let button = Button {
         test_id: "see-cluster".into(),
         class: "quiet",
         text: manager::texts(lab.lang()).see_cluster,
         ..Button::default()
     };
-    Some(button.html(effects, Effect::LoadBuiltin(index)))
+    is_offered.then(|| button.html(effects, Effect::LoadBuiltin(const { preset_index("worker-crash") })))
 }
 
 /// Returns the built-in scenario that the run is named after, if it has started with nodes that the user added.
