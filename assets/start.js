@@ -203,6 +203,11 @@
       document.head.append(Object.assign(document.createElement('link'), { rel: 'preload', as: 'fetch', crossOrigin: '', href }));
     }
   };
+  const preloadGroups = async (script) => {
+    if (isSmallFrame) preload(script, 'embed');
+    else if (query.has('lesson')) preload(script, 'lessons');
+    if (await namesOtherFamily()) preload(script, 'families');
+  };
   const run = async () => {
     // ./dev names the program before this script, and Trunk after it.
     if (plain || !meta('app') || typeof WebAssembly !== 'object') await parsed;
@@ -210,13 +215,10 @@
     if (!meta('app')) return; // In the single-file page, the program is inline at the end.
     if (plain) return document.head.append(Object.assign(document.createElement('script'), { src: meta('plain') }));
     const script = new URL(meta('app'), document.baseURI).href;
-    if (meta('modules')) {
-      if (isSmallFrame) preload(script, 'embed');
-      else if (query.has('lesson')) preload(script, 'lessons');
-      namesOtherFamily().then((isNamed) => isNamed && preload(script, 'families'), () => {});
-    }
     // Browsers never repeat a failed import, so it waits until the script is in the cache.
     const imported = load(script, (response) => response.blob()).then(() => import(script));
+    // Over HTTP/1.1, the groups would take all connections, so the scripts and styles come first.
+    if (meta('modules')) Promise.all([imported, parsed]).then(() => preloadGroups(script)).catch(() => {});
     const [program, module] = await Promise.all([imported, load(script.replace(/\.js$/, '_bg.wasm'), compile)]);
     await parsed;
     const wasm = await program.default({ module_or_path: module });

@@ -81,8 +81,8 @@ fn the_main_module_plays_a_whole_failover_and_the_course_opens_when_it_arrives()
         lab.wait_until("the lab is measuring", || lab.get("availability").text().contains("100"));
         lab.get("kill-0").click();
         lab.wait_until("the caption names the outage", || lab.get("caption").text().contains("No request succeeds"));
-        lab.get("way-on").wait();
-        assert!(lab.master() != "0" && lab.get("steps").is_shown());
+        lab.wait_until("a standby has taken over", || lab.master_now().is_some_and(|master| master != "0"));
+        assert!(lab.get("steps").is_shown());
         assert!((1.0..99.0).contains(&lab.availability()), "{}", lab.availability());
         lab.css(".run-chart .unserved").wait();
 
@@ -159,7 +159,7 @@ fn another_address_shows_only_the_header_and_the_progress() {
     let host = SlowHost::visit(&lab, "?lang=en&scenario=web-service", all_but_the_picture);
     lab.css("#start progress").wait();
     assert!(lab.css(".head").is_shown() && lab.browser.find(".stage").is_none());
-    host.withhold(all_but_the_main_module);
+    host.withhold(|name| all_but_the_main_module(name) && !name.contains("_families"));
     lab.css(".picture.tiered").wait();
     assert_no_errors(&lab);
 }
@@ -167,11 +167,11 @@ fn another_address_shows_only_the_header_and_the_progress() {
 #[test]
 fn after_a_new_deployment_try_again_loads_it_and_keeps_the_users_work() {
     let (lab, next) = (Lab::start_simple(DESKTOP), next_build());
-    let host = SlowHost::visit(&lab, "?lang=en", all_but_the_main_module);
+    let host = SlowHost::visit(&lab, "?lang=en", |name| all_but_the_main_module(name) && !name.contains("_menus"));
     lab.get("kill-0").wait();
-    *host.state.lock().unwrap() = HostState { files: next.0.clone(), is_withheld: |_| false };
     lab.choose("quick-0", 0);
     lab.wait_until("the new setting applies", || lab.get("quick-0").attribute("data-index").as_deref() == Some("0"));
+    *host.state.lock().unwrap() = HostState { files: next.0.clone(), is_withheld: |_| false };
     lab.get("kill-0").click();
     lab.pause();
     lab.get("view-numbers").click();
