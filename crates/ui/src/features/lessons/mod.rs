@@ -100,7 +100,7 @@ impl Feature for Lessons {
                 Event::AddressRead => self.read_address(lab, link),
                 Event::GroupLoaded if let Some(msg) = self.waiting.take() => self.deliver(msg, lab, link),
                 Event::Applying(effect) => {
-                    chapter::before_effect(&mut self.player, effect, lab, &link.map(Msg::Player))
+                    chapter::before_effect(&mut self.player, effect, lab, &link.map(Msg::Player));
                 }
                 _ => {}
             }

@@ -2,6 +2,7 @@
 
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{ArmedTimer, Event, LocalTime, Machine, MachineId, Micros, SimTime, Status, World};
+use ha_lab_systems::ha::client::Client;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::inspect::{Role, log_of};
 use ha_lab_systems::ha::manager::{LogRef, Member};
@@ -328,7 +329,7 @@ pub(crate) fn current_routes(world: &World<Ha>) -> Vec<(MachineId, Option<Machin
     let layout = &world.config().layout;
     let target = |id: &MachineId| {
         let process = world.machine(*id).process()?;
-        process.client().map_or_else(|| process.write_target(0), |client| client.route())
+        process.client().map_or_else(|| process.write_target(0), Client::route)
     };
     let is_proxied = matches!(world.config().router, Router::Proxy { .. });
     let senders = if is_proxied { &layout.proxies } else { &layout.clients };

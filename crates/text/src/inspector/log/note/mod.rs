@@ -20,7 +20,6 @@ use crate::inspector::log::{agent, sentinel};
 use crate::{Lang, Names, Terminology};
 
 /// Returns the log message for a note that `machine` wrote, in one or two sentences.
-#[expect(clippy::too_many_lines, reason = "one arm for each note")]
 pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> String {
     if names.terminology != Terminology::Pair
         && let Some(message) = ensemble::note(lang, machine, note, names)

@@ -59,7 +59,7 @@ pub fn fetch(chapter: &'static Chapter, start: Start, link: &Link<Msg>) {
     let reply = move |lesson| link.emit(Msg::ChapterFetched(Fetched { chapter, start: start.clone(), lesson }));
     texts::load(chapter.en, move |en| match en {
         Some(en) => {
-            texts::load(chapter.zh, move |zh| reply(zh.and_then(|zh| Lesson::from_prose(&en, &zh).ok()).map(Rc::new)))
+            texts::load(chapter.zh, move |zh| reply(zh.and_then(|zh| Lesson::from_prose(&en, &zh).ok()).map(Rc::new)));
         }
         None => reply(None),
     });

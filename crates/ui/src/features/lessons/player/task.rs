@@ -72,7 +72,7 @@ pub fn view(lab: &Lab, playback: &Playback, task: &LessonTask, link: &Link<Msg>)
     let button =
         |test_id: &str, text, msg| Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(link, msg);
     let mut off_stage = task.actions_off_stage();
-    off_stage.retain(|action| !lab.has_own_stage() && !(action.is_operation() && lab.can_write() && lab.shows_logs()));
+    off_stage.retain(|action| !(lab.has_own_stage() || action.is_operation() && lab.can_write() && lab.shows_logs()));
     let action_button = |(index, action): (usize, &Action)| {
         let text = &action_among(lang, action, lab.names());
         Button { test_id: format!("task-action-{index}"), text, ..Button::default() }

@@ -95,7 +95,7 @@ impl OwnSystems {
             // Any earlier, the notice would be behind a dialog, or be replaced by that of the change itself. Its file needs
             // a run of the system.
             Event::Frame { .. } if lab.dialog().is_none() && ha_lab_engine::families::is_installed() => {
-                self.report_loss(lab)
+                self.report_loss(lab);
             }
             _ => {}
         }
