@@ -91,7 +91,6 @@ impl Wording<'_> {
             Body::Registry(body) => self.registry(arrow, body).unwrap_or_else(plain),
             Body::Sentinel(body) => self.sentinel(*body),
             // The log's name for these is short enough.
-            #[allow(unreachable_patterns, reason = "some families have labels above")]
             Body::Request { .. }
             | Body::Response { .. }
             | Body::CacheUpdate { .. }
@@ -112,8 +111,9 @@ impl Wording<'_> {
             | Body::Stopping { .. }
             | Body::Cooldown { .. }
             | Body::Group(_)
-            | Body::Shard(..)
-            | ha_lab_systems::own_message!() => plain(),
+            | Body::Shard(..) => plain(),
+            #[allow(unreachable_patterns, clippy::match_same_arms, reason = "some families have labels above")]
+            ha_lab_systems::own_message!() => plain(),
         }
     }
 
