@@ -12,7 +12,7 @@ use crate::paths::{self, DIST};
 use crate::{files, page, system, tools};
 
 /// The limit for the first load, which is everything that a failover needs, in compressed bytes.
-const LIMIT: usize = 1_265_000;
+const LIMIT: usize = 1_263_000;
 
 /// The split points in `crates/page/src/bin/app.rs`.
 const GROUPS: [&str; 8] = ["menus", "families", "embed", "lessons", "tools", "pages", "code", "sequence"];
