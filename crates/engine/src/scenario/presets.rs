@@ -265,6 +265,7 @@ mod tests {
             // Longer descriptions don't fit on the stage.
             let (en, zh) = (scenario.story.en.chars().count(), scenario.story.zh.chars().count());
             assert!(en <= 345 && zh <= 135, "{}: {en} and {zh} characters", preset.name);
+            assert_eq!(presets_with_clients().contains(preset), !preset.name.starts_with("raft-"), "{}", preset.name);
             // Slow playback stretches simulated time on screen.
             let on_screen_us = |us: u64| us * 1_000 / u64::from(scenario.view.speed_permille);
             let mut scheduled = scenario.faults.scheduled.iter();

@@ -78,7 +78,9 @@ fn the_group_of_the_address_is_fetched_first() {
     let mut page = offline("?lang=en#numbers");
     assert!(page.has("loading") && !page.has("stage"));
     reconnect(&mut page);
-    assert_eq!(ATTEMPTS.take()[..3], [(Group::Pages, 0), (Group::Pages, 1_000), (Group::Menus, 1_000)]);
+    let (attempts, online) = (ATTEMPTS.take(), [Group::Pages, Group::Menus, Group::Families, Group::Tools]);
+    assert_eq!(attempts[0], (Group::Pages, 0));
+    assert_eq!(attempts[1..], online.map(|group| (group, 1_000)));
     assert_eq!(page.lab().page(), Page::CALCULATOR);
 }
 
