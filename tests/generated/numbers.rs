@@ -90,7 +90,7 @@ impl Numbers {
             incidents: recorder.measured_incidents(now),
             breakdown_us,
             failovers: recorder.failovers().to_vec(),
-            verdicts: recorder.attainments(now, objective.availability_ppm, objective.rto_us, objective.rpo_writes),
+            verdicts: recorder.attainments(now, objective.availability_ppm, objective.rto_us, objective.rpo()),
             study: Study { seed: scenario.seed, runs: 1, until: now }.run(scenario, 1).remove(0),
         }
     }
@@ -143,7 +143,7 @@ impl Numbers {
         let cases = [
             (verdicts.availability, is_too_low),
             (verdicts.recovery, metrics.achieved_recovery_us > Some(objective.rto_us)),
-            (verdicts.data_loss, metrics.achieved_loss > objective.rpo_writes.into()),
+            (verdicts.data_loss, !objective.rpo().allows(metrics.achieved_loss, metrics.achieved_loss_us)),
         ];
         let is_complete = metrics.measured_until.is_none();
         cases.into_iter().all(|(verdict, is_missed)| match verdict {

@@ -198,9 +198,11 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
 
 fn check_objectives(player: &Player, findings: &mut Findings) {
     let (recorder, now) = (player.metrics_recorder(), player.now());
-    let Objective { availability_ppm, rto_us, rpo_writes } = player.scenario().objective;
-    let (results, incidents) =
-        (recorder.attainments(now, availability_ppm, rto_us, rpo_writes), recorder.service_incidents(now));
+    let Objective { availability_ppm, rto_us, rpo_writes, .. } = player.scenario().objective;
+    let (results, incidents) = (
+        recorder.attainments(now, availability_ppm, rto_us, player.scenario().objective.rpo()),
+        recorder.service_incidents(now),
+    );
     let details = || format!("{results:?}, but {incidents:?}");
     // An incident's length is defined in docs/metrics.md.
     let is_too_long = incidents.iter().any(|incident| {

@@ -252,6 +252,7 @@ impl Transcript {
             Note::MasterStopped { master } => format!("learns that {} has shut down", n(master)),
             Note::FailoverDeferred { why, left_us } => format!("defers the failover for {left_us} µs: {why:?}"),
             Note::Held(_) | Note::Group(_) | Note::Produced { .. } | Note::Logged { .. } => format!("{note:?}"),
+            Note::Lag(inner) => format!("(lag) {}", self.with_names(&format!("{inner:?}"))),
             Note::Agent(inner) => format!("(agent) {inner:?}"),
             Note::Script(inner) => format!("(script) {inner:?}"),
             Note::PaperRaft(inner) => format!("(raft) {}", self.with_names(&format!("{inner:?}"))),

@@ -121,7 +121,7 @@ impl Study {
         let incidents = recorder.measured_incidents(self.until);
         let open_us = incidents.last().filter(|last| last.ended.is_none()).map(ServiceIncident::length_us);
         let Metrics { availability, downtime_us, writes, reads, .. } = recorder.metrics(self.until);
-        let Objective { availability_ppm, rto_us, rpo_writes } = scenario.objective;
+        let Objective { availability_ppm, rto_us, .. } = scenario.objective;
         RunResult {
             seed,
             availability: availability.time,
@@ -133,7 +133,7 @@ impl Study {
             elections: elections.list().to_vec(),
             writes,
             reads,
-            attainments: recorder.attainments(self.until, availability_ppm, rto_us, rpo_writes),
+            attainments: recorder.attainments(self.until, availability_ppm, rto_us, scenario.objective.rpo()),
             responses: recorder.responses(),
             trace_hash: hash.value(),
             limit_reached: recorder.main_limit(),

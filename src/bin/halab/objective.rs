@@ -4,6 +4,7 @@ use std::io::{self, Write};
 
 use ha_lab_engine::scenario::Objective;
 use ha_lab_study::RunResult;
+use ha_lab_systems::ha::Rpo;
 use ha_lab_systems::measure::{Attainment, Attainments};
 use ha_lab_text as i18n;
 use serde_json::{Value, json};
@@ -34,7 +35,10 @@ fn descriptions(objective: &Objective) -> [String; 3] {
     [
         tr!("{} available", "可用性 {}", i18n::ppm(lang(), objective.availability_ppm)),
         tr!("recovery within {}", "{}内恢复", i18n::length(lang(), objective.rto_us)),
-        tr!("at most {} writes lost", "最多丢失 {} 次写入", objective.rpo_writes),
+        match objective.rpo() {
+            Rpo::Writes(writes) => tr!("at most {writes} writes lost", "最多丢失 {writes} 次写入"),
+            Rpo::Time(us) => tr!("at most {} of data lost", "最多丢失 {}的数据", i18n::length(lang(), us)),
+        },
     ]
 }
 
@@ -43,6 +47,7 @@ fn to_json(objective: &Objective, [availability, rto, rpo]: [Value; 3]) -> Value
         "availability_ppm": objective.availability_ppm,
         "rto_us": objective.rto_us,
         "rpo_writes": objective.rpo_writes,
+        "rpo_us": objective.rpo_us,
         "results": { "availability": availability, "rto": rto, "rpo": rpo },
     })
 }

@@ -271,6 +271,9 @@ impl PredictedVsObserved {
             let measured = observed.failover_us.map_or("–".to_owned(), time);
             let text = tr!("{} a failover; observed {measured}", "每次故障转移 {}；实测 {measured}", time(failover_us));
             row(out, if *verdict == Verdict::ByHand { heading } else { "" }, &text)?;
+            if assumptions.iter().any(|checked| checked.assumption == Assumption::NoLag && checked.broken.is_some()) {
+                row(out, "", predict::assumption(lang(), Assumption::NoLag).explain)?;
+            }
         }
         if *verdict != Verdict::ByHand {
             let reason = assumptions.iter().find(|checked| checked.broken.is_some()).map(|checked| checked.assumption);

@@ -54,11 +54,12 @@ pub struct Report<'a> {
 }
 
 /// The phases of an outage with their names, in order. They add up to the outage, also while it is open.
-fn phases(phases: Phases) -> [(&'static str, Micros); 7] {
+fn phases(phases: Phases) -> [(&'static str, Micros); 8] {
     [
         ("detect", phases.detect_us),
         ("decide", phases.decide_us),
         ("fence", phases.fence_us),
+        ("replay", phases.replay_us),
         ("promote", phases.promote_us),
         ("redirect", phases.redirect_us),
         ("resume", phases.resume_us),
@@ -174,6 +175,7 @@ impl Report<'_> {
             "probes": probes_json(&metrics.probes),
             "achieved_recovery_us": metrics.achieved_recovery_us,
             "achieved_loss": metrics.achieved_loss,
+            "achieved_loss_us": metrics.achieved_loss_us,
             "objective": objective::run_json(&self.scenario.objective, self.attainments()),
             "predicted": self.prediction.map(PredictedVsObserved::json),
             "nodes": self.nodes(&metrics),
@@ -280,6 +282,8 @@ impl Report<'_> {
             "planned": failover.planned,
             "incident": failover.outage,
             "lost": failover.lost,
+            "data_loss_us": failover.data_loss_us,
+            "replay_us": failover.replay_us,
             "at_risk": failover.at_risk,
         });
         self.with_shard(failover.shard, entry)
@@ -310,7 +314,7 @@ impl Report<'_> {
     }
 
     fn attainments(&self) -> Attainments {
-        let Objective { availability_ppm, rto_us, rpo_writes } = self.scenario.objective;
-        self.recorder.attainments(self.until, availability_ppm, rto_us, rpo_writes)
+        let Objective { availability_ppm, rto_us, .. } = self.scenario.objective;
+        self.recorder.attainments(self.until, availability_ppm, rto_us, self.scenario.objective.rpo())
     }
 }

@@ -7,7 +7,7 @@ use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Sink, Status, World};
 use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::manager::{registry, zab};
 use ha_lab_systems::ha::message::{Command, Kind};
-use ha_lab_systems::ha::note::{AgentNote, Note, StepDown};
+use ha_lab_systems::ha::note::{AgentNote, LagNote, Note, StepDown};
 use ha_lab_systems::ha::product::Hold;
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::service::{self, Failure};
@@ -25,6 +25,7 @@ pub const RECENT_US: Micros = 8 * SECOND;
 pub enum Deed {
     AsksForVotes,
     IsChosen,
+    Replays,
     IsOrderedToPromote,
     /// Later than at the start.
     IsPromoted,
@@ -59,6 +60,7 @@ pub enum State {
     DiskSlow,
     DiskFull,
     Gray,
+    AppliesLate,
     ProgramDown,
     HoldsVip,
     QueueFull,
@@ -229,6 +231,11 @@ impl Facts {
             }
             Note::Zab(zab::Note::Elected { leader, .. }) => self.did(leader, Deed::IsChosen),
             Note::Promoting { .. } => self.did(machine, Deed::IsChosen),
+            Note::Lag(LagNote::Replaying { .. }) => {
+                self.did(machine, Deed::IsChosen);
+                self.did(machine, Deed::Replays);
+            }
+            Note::Lag(LagNote::Applied { index }) => self.set(machine, State::AppliesLate, index.is_some()),
             Note::FenceOrdered { target, .. } => {
                 self.did(machine, Deed::IsChosen);
                 self.did(machine, Deed::Fences(target));

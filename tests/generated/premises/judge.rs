@@ -208,6 +208,10 @@ impl Judge<'_> {
             && (chosen > last(Deed::IsMaster) || chosen.is_some() && self.config().shards() > 1 && self.is_vacant())
     }
 
+    pub fn is_replaying(&self, node: MachineId) -> bool {
+        self.is_taking_over(node) && self.facts.last(node, Deed::Replays) == self.facts.last(node, Deed::IsChosen)
+    }
+
     pub fn hands_over(&self, node: MachineId) -> bool {
         self.has_led(node) && (self.facts.is(node, State::Stopping) || self.facts.has_lately(node, Deed::HandsOver))
     }

@@ -42,6 +42,8 @@ impl Judge<'_> {
             P::Shutdown => rule("phase: the master is stopping", any_data(&|it| self.has_led(it) && facts.is(it, State::Stopping))),
             P::FenceLoop => rule("phase: two nodes fence each other", any_data(&|node| self.is_in_fence_loop(node))),
             P::Fencing | P::Promotion => rule("phase: a chosen node is taking over", any_data(&|node| self.is_taking_over(node))),
+            P::Replay => rule("phase: a chosen node replays its log", any_data(&|node| self.is_replaying(node))),
+            P::Apply => rule("phase: a standby has writes left to apply", any_data(&|node| facts.is(node, State::AppliesLate))),
             P::Redirection | P::FirstWrite => rule("phase: the new master is ready", has_new_master),
             P::Replica => rule("phase: the master lacks a replica", self.masters().any(|node| self.lacks_copies(node))),
             P::ClientTimeout => rule("phase: a caller uses a failed router", self.uses_failed_router()),

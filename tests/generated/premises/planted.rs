@@ -85,7 +85,7 @@ const FALSE_SENTENCES: &[Row] = &[
             End::Fault(b, Defect::Down), End::Load(b), PartitionNews::Unreachable(b), PartitionNews::SteppedDown(a, b),
             P::ElectionTimeout, P::LeaseExpiry, P::Undetected, P::RepeatedElections, P::Operator, P::Monitor, P::Script, P::Handover,
             P::Shutdown, P::Fencing, P::Promotion, P::Redirection, P::FirstWrite, P::Restore, P::NoMajority, P::NoNode, P::Restart,
-            P::Network,
+            P::Network, P::Replay, P::Apply,
         ]
     }),
     // The failover is over, and A is a standby again.

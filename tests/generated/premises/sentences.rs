@@ -107,6 +107,7 @@ impl Judge<'_> {
             }
             Situation::NoSideHasMajority => rule("no side has a majority", facts.has_cuts() && self.lacks_majority()),
             Situation::Vacant(_) | Situation::LeaderRace => rule("there is no master", self.is_vacant()),
+            Situation::Replaying { node, .. } => rule("it replays its log", self.is_replaying(node)),
             Situation::Held(node, hold) => rule("a rule excludes this node", self.is_held(node, hold)),
             Situation::Campaign(ref candidates) => rule(
                 "they ask for votes",

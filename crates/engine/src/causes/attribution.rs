@@ -67,7 +67,8 @@ fn produces(applied: &AppliedAction, end: End, state: &Player) -> bool {
         | (End::Rule(_, Rule::NoSpace), Action::ManagerFull { .. })
         | (End::Rule(_, Rule::Drained | Rule::Cordoned), Action::DrainZone { .. }) => true,
         (End::Rule(_, Rule::Drained | Rule::Cordoned), Action::Drain { .. } | Action::Cordon { .. })
-        | (End::Rule(_, Rule::NoData), Action::WipeDisk { .. })
+        | (End::Rule(_, Rule::NoData), Action::WipeDisk { .. } | Action::Reinit { .. })
+        | (End::Rule(_, Rule::ApplyPaused), Action::PauseApply { .. })
         | (End::Fault(_, Defect::Frozen), Action::Freeze { .. })
         | (End::Fault(_, Defect::Slow), Action::Slow { .. })
         | (End::Fault(_, Defect::Gray), Action::Gray { .. } | Action::BadRelease | Action::BadCanary { .. })

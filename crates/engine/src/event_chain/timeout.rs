@@ -181,7 +181,10 @@ impl Walk<'_> {
 
 fn repaired_by_restart(fault: &Fault<Ha>) -> Option<MachineId> {
     match *fault {
-        Fault::Command(_, Command::BadRelease | Command::SendPoison | Command::NoSpace(_) | Command::Load(_)) => None,
+        Fault::Command(
+            _,
+            Command::BadRelease | Command::SendPoison | Command::NoSpace(_) | Command::Load(_) | Command::LargeWrite(_),
+        ) => None,
         Fault::Command(machine, _) => Some(machine),
         fault if matches!(remedy(&fault), Some(Fault::Restart(_) | Fault::Thaw(_))) => fault.machine(),
         _ => None,

@@ -36,6 +36,9 @@ pub enum ActionError {
     /// There is nothing to restore.
     #[error("{0:?} has no backup")]
     NoBackup(Target),
+    /// The action needs standbys that apply a log.
+    #[error("this system has no standby that applies a log")]
+    NoApplier,
     /// The action would change nothing.
     #[error("nothing would change")]
     SoAlready,

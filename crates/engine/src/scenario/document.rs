@@ -6,6 +6,7 @@
 
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::Rpo;
 use ha_lab_systems::ha::action::AMOUNTS;
 use ha_lab_systems::ha::config::ClientConfig as Clients;
 use ha_lab_systems::ha::ingress::Ingress;
@@ -300,6 +301,10 @@ pub struct Objective {
     pub rto_us: Micros,
     /// The recovery point objective (RPO): the maximum number of acknowledged writes that one failover may lose.
     pub rpo_writes: u32,
+    /// The RPO as a time: one failover may lose the writes of this long before the master's failure. If it is set, it replaces
+    /// `rpo_writes`.
+    #[serde(skip_serializing_if = "is_off")]
+    pub rpo_us: Option<Micros>,
 }
 
 /// Playback settings.
@@ -475,7 +480,14 @@ impl HasOptions for RandomFaults {
 
 impl Default for Objective {
     fn default() -> Self {
-        Self { availability_ppm: 999_000, rto_us: 10_000_000, rpo_writes: 0 }
+        Self { availability_ppm: 999_000, rto_us: 10_000_000, rpo_writes: 0, rpo_us: None }
+    }
+}
+
+impl Objective {
+    /// Returns the recovery point objective.
+    pub fn rpo(&self) -> Rpo {
+        self.rpo_us.map_or(Rpo::Writes(self.rpo_writes), Rpo::Time)
     }
 }
 
@@ -484,6 +496,7 @@ impl HasOptions for Objective {
         number("availability_ppm", 0, 1_000_000, Unit::Availability),
         seconds("rto_us", 0, DAY),
         count("rpo_writes", 0, 1_000_000),
+        seconds("rpo_us", 0, DAY).or_none(5_000_000),
     ];
 }
 

@@ -86,6 +86,12 @@ const PRESETS: &[Preset] = presets![
         "power-loss"
         "lost-disk"
         "standby-reads"
+        "apply-lag"
+        "slow-replay"
+        "large-write"
+        "delayed-standby"
+        "partial-resync"
+        "resync-loop"
         "poison-write";
     SplitBrain:
         "split-brain"

@@ -166,6 +166,14 @@ pub enum Rule {
     SharedIsReadByTheMaster,
     /// Backups of shared storage are not simulated.
     SharedHasNoBackup,
+    /// The action needs standbys that apply a log.
+    NeedsApplier,
+    /// Redis replicas apply each write as it arrives.
+    RedisAppliesAtOnce,
+    /// With shared storage, no log is replicated.
+    SharedHasNoLog,
+    /// Under a manager or Sentinels, a sync interval isn't simulated.
+    SyncsEachWrite,
     /// A health check must time out before the next one starts. Validation does not report this rule.
     CheckEndsFirst {
         /// The interval between checks.
@@ -364,6 +372,14 @@ impl fmt::Display for Rule {
                 f,
                 "null, or another system.master_standby.replication.mode: backups of a shared storage are not simulated"
             ),
+            Self::NeedsApplier => write!(
+                f,
+                "another action: this one needs a master with standbys that apply its log, which Redis, shared storage, \
+                 scripts and clusters don't have"
+            ),
+            Self::RedisAppliesAtOnce => write!(f, "the default: a Redis replica applies each write as it arrives"),
+            Self::SharedHasNoLog => write!(f, "the default: with a shared storage, no log is replicated"),
+            Self::SyncsEachWrite => write!(f, "0: a sync interval under a manager or Sentinels is not simulated"),
             Self::CheckEndsFirst { check_us } => {
                 write!(
                     f,

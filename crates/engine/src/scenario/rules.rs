@@ -254,6 +254,14 @@ impl Checker<'_> {
             {
                 Some(Rule::PoolStoresNothing)
             }
+            Action::PauseApply { .. }
+            | Action::ResumeApply { .. }
+            | Action::LargeWrite { .. }
+            | Action::Reinit { .. }
+                if !action.suits(&self.scenario.config(0)) =>
+            {
+                Some(Rule::NeedsApplier)
+            }
             Action::Drain { .. } | Action::Ready { .. } if shape.stores_data && !shape.is_managed() => {
                 Some(Rule::NeedsPool)
             }
@@ -268,6 +276,14 @@ impl Checker<'_> {
         if let Some(rule) = violated {
             return self.refuse(rule, Actual::literal(name), &[at, "system"]);
         }
+        self.targets(action, name, at);
+        if matches!(action, Action::RestoreBackup { .. }) && !self.scenario.has_backups() {
+            self.refuse(Rule::NeedsBackup, Actual::literal(name), &[at, "system"]);
+        }
+    }
+
+    fn targets(&mut self, action: &Action, name: &str, at: &str) {
+        let field = |field: &str| format!("{at}.{name}.{field}");
         match action.clone().row(ANY, ANY).targets {
             TargetsMut::Machine(on) => _ = self.exists(*on, &field("on")),
             TargetsMut::Node(on) => self.data_node(*on, &field("on")),
@@ -287,7 +303,7 @@ impl Checker<'_> {
                     self.data_node(*on, &field("on"));
                 }
             }
-            TargetsMut::Manager if !shape.has_ensemble() => {
+            TargetsMut::Manager if !self.scenario.shape().has_ensemble() => {
                 self.refuse(Rule::NeedsManager, Actual::literal(name), &[at, "system"]);
             }
             TargetsMut::Manager
@@ -297,9 +313,6 @@ impl Checker<'_> {
             | TargetsMut::Client
             | TargetsMut::Network
             | TargetsMut::Schedule => {}
-        }
-        if matches!(action, Action::RestoreBackup { .. }) && !self.scenario.has_backups() {
-            self.refuse(Rule::NeedsBackup, Actual::literal(name), &[at, "system"]);
         }
     }
 

@@ -2,6 +2,7 @@
 
 mod applied;
 mod growth;
+mod lag;
 mod memory;
 mod own_value;
 mod settings;
@@ -384,6 +385,10 @@ impl Run {
                 let machine = self.running(on, self.resolve(on)?)?;
                 let timer = timer_to_fire(self.world.machine(machine)).ok_or(ActionError::NoTimer(on))?;
                 return Ok(vec![Fault::Command(machine, Command::FireTimer(timer))]);
+            }
+            Action::LargeWrite { .. } => return self.large_write(action),
+            Action::PauseApply { on } | Action::ResumeApply { on } | Action::Reinit { on } => {
+                return self.standby_command(action, on);
             }
             Action::EndPartition if !self.world.network().has_cut_link() => Action::Heal,
             Action::DatabaseCrash { on } if self.world.config().agent().is_none() => Action::ProcessCrash { on },

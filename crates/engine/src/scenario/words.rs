@@ -81,6 +81,10 @@ pub enum Term {
     OnDisk,
     /// An entry that isn't committed.
     Uncommitted,
+    /// An entry on a standby's disk that it hasn't applied.
+    Unapplied,
+    /// An entry that a standby has only in memory.
+    Received,
     /// An entry that differs from the master's.
     Diverged,
     /// An entry that was removed.
@@ -131,7 +135,7 @@ pub enum Term {
 
 impl Term {
     /// The names of all terms, in the order of the variants.
-    pub(super) const NAMES: [&str; 53] = [
+    pub(super) const NAMES: [&str; 55] = [
         "master",
         "standby",
         "leader",
@@ -162,6 +166,8 @@ impl Term {
         "committed",
         "on_disk",
         "uncommitted",
+        "unapplied",
+        "received",
         "diverged",
         "truncated",
         "missing",

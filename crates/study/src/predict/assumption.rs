@@ -55,6 +55,9 @@ pub enum Assumption {
     NoLingeringRejection,
     /// A healthy system answers within its callers' timeouts. A prediction lists it only where it is violated.
     AnswersInTime,
+    /// Standbys have applied the whole log when the master fails, and can catch up from it after their own failures. A
+    /// prediction lists it only where it is violated.
+    NoLag,
 }
 
 /// What violates an assumption.
@@ -109,7 +112,7 @@ const MIN_PROBES_PER_OUTAGE: f64 = 5.0;
 pub(super) fn check_all(scenario: &Scenario, prediction: &Prediction) -> Vec<CheckedAssumption> {
     let breaks = |assumption| is_violated(scenario, prediction, assumption).then_some(Violation::Configured);
     let unless_held = |assumption| Some(assumption).filter(|assumption| breaks(*assumption).is_some());
-    let first = unless_held(Assumption::AnswersInTime).into_iter();
+    let first = unless_held(Assumption::AnswersInTime).into_iter().chain(unless_held(Assumption::NoLag));
     let assumptions = first.chain(Assumption::ALL).chain(unless_held(Assumption::NoLingeringRejection));
     assumptions.map(|assumption| CheckedAssumption { assumption, broken: breaks(assumption) }).collect()
 }
@@ -153,7 +156,7 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
         Assumption::RareFailures => {
             // A node is effectively down until its resync finishes.
             let copy_us = match scenario.system.theory() {
-                Theory::Failover(pair) => pair.copy_us as f64,
+                Theory::Failover(_) => scenario.config(0).resync_us() as f64,
                 _ => 0.0,
             };
             prediction.rates.mttf_us < MIN_MTTF_IN_FAILOVERS * (failover_us + copy_us)
@@ -196,6 +199,10 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
                 && (keeps_rejecting(scenario) || Load::of(scenario).sustains_retry_storm())
         }
         Assumption::AnswersInTime => Load::of(scenario).is_too_slow(),
+        Assumption::NoLag => {
+            matches!(scenario.system.theory(), Theory::Failover(pair) if pair.apply.takes_time()
+ || pair.log_writes.is_some() && scenario.config(0).resyncs_by_hand())
+        }
         Assumption::NoLoss => scenario.network.loss_ppm > 0,
         Assumption::SameTimeout => match scenario.system.theory() {
             Theory::Failover(MasterStandby { decision: Decision::Majority, detection, standbys, .. }) => {
@@ -248,6 +255,8 @@ impl Prediction {
         let mut mark_violated = |assumption: Assumption| {
             if let Some(checked) = assumptions.iter_mut().find(|checked| checked.assumption == assumption) {
                 checked.broken.get_or_insert(Violation::Happened);
+            } else {
+                assumptions.insert(0, CheckedAssumption { assumption, broken: Some(Violation::Happened) });
             }
         };
         for outage in outages {
@@ -286,6 +295,7 @@ fn violated_by_fault(fault: &Fault<Ha>) -> Option<Assumption> {
     match fault {
         _ if Impact::of(fault) != Impact::Harm => None,
         Fault::Command(_, Command::BadRelease) => Some(Assumption::Independent),
+        Fault::Command(_, Command::PauseApply | Command::LargeWrite(_)) => Some(Assumption::NoLag),
         Fault::Command(_, Command::Load(_)) => Some(Assumption::Capacity),
         Fault::ClockJump(..) | Fault::ClockRate(..) | Fault::Command(_, Command::FireTimer(_)) => None,
         _ if fault.machine().is_none() => Some(Assumption::WholeNetwork),

@@ -206,7 +206,7 @@ impl<'a> Load<'a> {
     /// Returns the mean time of a write to the data system.
     fn write_us(&self) -> f64 {
         let (times, nodes) = (&self.times, &self.config.nodes);
-        let sync_us = if nodes.replication.durability == Durability::Synced { times.sync_us as f64 } else { 0.0 };
+        let sync_us = if nodes.replication.durability == Durability::Received { 0.0 } else { times.sync_us as f64 };
         let waits = self.config.write_quorum().standbys_awaited() > 0
             || self.scenario.shape().decider == Decider::Members && self.config.layout.data.len() > 1;
         self.path_us() + nodes.write_us as f64 + sync_us + if waits { 2.0 * times.node_us } else { 0.0 }

@@ -149,7 +149,7 @@ pub(super) fn single(scenario: &Scenario, single: &SingleNode, rates: Rates) -> 
     let promote = Step::new(PredictedPhase::Promote, [recovery]);
     let path = ClientPath::of(scenario, &times, rates.mttr_us);
     let write = write(single.write_us);
-    let local_syncs = u32::from(single.durability == Durability::Synced);
+    let local_syncs = u32::from(single.durability != Durability::Received);
     let mut resume = path.request;
     // The address is unchanged, so clients only have to reconnect.
     let redirect = if matches!(scenario.router, Router::Proxy(_)) { path.redirect } else { Vec::new() };
@@ -376,7 +376,7 @@ pub(super) fn client_steps(
         let arrival_us = redirect.us() + Step::new(PredictedPhase::Resume, resume.iter().copied()).us();
         resume.push(Part { term: Term::Followers, us: (4.0 * node - arrival_us).max(0.0) });
         resume.extend([trips(2, node), syncs(1, times.sync_us)]);
-    } else if pair.replication.durability == Durability::Synced {
+    } else if pair.replication.durability != Durability::Received {
         resume.push(syncs(1, times.sync_us));
     }
     resume.extend(path.response);

@@ -2,10 +2,12 @@
 //!
 //! A single node runs the same code as a master without standbys.
 
+mod apply;
 mod clients;
 mod nodes;
 mod route;
 
+pub use apply::Apply;
 pub use clients::ClientConfig;
 use ha_lab_sim::MachineId;
 pub use nodes::{
@@ -22,6 +24,7 @@ use super::product::ProductKind;
 use super::products::redis;
 pub use super::sentinel::{MinReplicas, Sentinels};
 use super::service::{Placement, ServiceConfig, ServiceLayout};
+use super::shape::Decider;
 use super::vocabulary::part::MACHINE_KINDS;
 pub use super::vocabulary::part::Part;
 
@@ -130,6 +133,19 @@ impl Config {
     /// Returns the rules of the external monitor, if they apply.
     pub fn monitor(&self) -> Option<Monitor> {
         self.nodes.monitor.filter(|_| matches!(self.nodes.decision, Decision::Alone { .. } | Decision::Majority))
+    }
+
+    /// Whether the system has standbys that apply a replicated log as a separate step, so that they can lag in applying it.
+    pub fn has_appliers(&self) -> bool {
+        let shape = self.shape();
+        let has_log =
+            !matches!(shape.decider, Decider::Nobody | Decider::Sentinels | Decider::Members | Decider::Script);
+        has_log && !shape.has_balancers && self.layout.storage.is_none()
+    }
+
+    /// Returns how long a full resync takes.
+    pub fn resync_us(&self) -> ha_lab_sim::Micros {
+        self.nodes.copy_us + redis::full_sync::options(self).transfer_us
     }
 
     /// Returns the number of shards.

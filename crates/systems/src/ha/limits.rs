@@ -27,6 +27,8 @@ pub const KEYS: usize = 16;
 pub(crate) const LOG_TAIL: usize = 4_096;
 /// Log entries after Kafka's high watermark that a broker keeps. Their batches fit in a connection's buffer.
 pub(crate) const ABOVE_HIGH_WATERMARK: usize = 65_536;
+/// Log entries that a standby can have left to apply, and that a master keeps for its standbys if they can lag.
+pub(crate) const UNAPPLIED: usize = 65_536;
 /// Entries in one replication message.
 pub const BATCH: usize = 64;
 /// Requests that one client group can have in flight.
@@ -130,6 +132,8 @@ pub enum Limit {
     HeldMessages,
     /// The log entries in which a shard's owner looks for a write that is retried. An older one is not recognised.
     RetainedEntries,
+    /// The log entries that a standby has left to apply. It applies the older ones too early.
+    UnappliedEntries,
 }
 
 impl Limit {
@@ -150,6 +154,7 @@ impl Limit {
             Self::OutstandingProposals => OUTSTANDING as usize,
             Self::HeldMessages => HELD_MESSAGES,
             Self::RetainedEntries => LOG_TAIL,
+            Self::UnappliedEntries => UNAPPLIED,
             Self::ConnectionBuffer => LANE,
             Self::DiskQueue => DISK_QUEUE,
         }
@@ -173,7 +178,8 @@ impl Limit {
             | Self::Pods
             | Self::ScriptError
             | Self::EntriesAboveHighWatermark
-            | Self::RetainedEntries => false,
+            | Self::RetainedEntries
+            | Self::UnappliedEntries => false,
         }
     }
 

@@ -52,3 +52,4 @@ pub use vocabulary::fault::FaultDescriptor;
 pub use vocabulary::impact::{Impact, about, is_momentary, remedy};
 pub use vocabulary::node_set::NodeSet;
 pub use vocabulary::part::{DefaultName, Function, MACHINE_KINDS, MachineDescriptor};
+pub use vocabulary::rpo::Rpo;

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use ha_lab_sim::{Fault, MachineId, Origin, SimTime, Status};
+use ha_lab_sim::{Fault, MachineId, Origin, Scope, SimTime, Status};
 
 use super::limits;
 use crate::ha::message::Command;
@@ -176,6 +176,25 @@ impl Faults {
             .iter()
             .filter(move |tracked| tracked.ended.is_none_or(|ended_at| ended_at >= from))
             .map(|tracked| tracked.fault)
+    }
+
+    /// Returns the time of the latest fault that has hit a machine, or has cut it off from another.
+    pub(super) fn latest_on(&self, machine: MachineId) -> Option<SimTime> {
+        let hits = |fault: &Fault<Ha>| match fault.scope() {
+            Scope::Machine(on) => on == machine,
+            Scope::Way(a, b) | Scope::Link(a, b) => a == machine || b == machine,
+            Scope::Network => true,
+        };
+        self.tracked.iter().rfind(|tracked| hits(&tracked.fault.fault)).map(|tracked| tracked.fault.at)
+    }
+
+    /// Records that a standby applies its log again without a command.
+    pub(super) fn pause_ended(&mut self, at: SimTime, machine: MachineId) {
+        for tracked in
+            self.tracked.iter_mut().filter(|it| it.fault.fault == Fault::Command(machine, Command::PauseApply))
+        {
+            tracked.ended.get_or_insert(at);
+        }
     }
 
     /// Returns the newest fault.

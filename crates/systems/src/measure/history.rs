@@ -24,8 +24,9 @@ use std::rc::Rc;
 use ha_lab_sim::{MachineId, SimTime};
 use litemap::LiteMap;
 
+use super::ack_times::AckTimes;
 use super::limits;
-use super::loss_log::LossLog;
+use super::loss_log::{LossLog, Part};
 use crate::ha::message::{Pos, RequestId};
 
 /// A bitmap of the writes at [`limits::PAGE_PLACES`] consecutive log indexes of one branch.
@@ -119,6 +120,7 @@ struct Branch {
     written: WriteSet,
     /// The writes that were acknowledged while another node was also master.
     during_dual_master: WriteSet,
+    times: AckTimes,
 }
 
 /// An acknowledgement sent by a master.
@@ -267,7 +269,15 @@ impl History {
         {
             let [old_count, new_count] = [before, after].map(|last| branch.written.upto(branch.base.index, last));
             match old_count.cmp(&new_count) {
-                Ordering::Greater => self.losses.lose(Some(number), old_count - new_count),
+                Ordering::Greater => {
+                    let (master, writes) = (Some(branch.master), old_count - new_count);
+                    self.losses.lose(Part {
+                        branch: Some(number),
+                        master,
+                        writes,
+                        span: branch.times.span(after, before),
+                    });
+                }
                 Ordering::Less => self.losses.restore(number, new_count - old_count),
                 Ordering::Equal => {}
             }
@@ -305,7 +315,8 @@ impl History {
         let number = self.first + self.branches.len() as u32;
         let parent = self.find(base.epoch, followed);
         let (written, during_dual_master) = (WriteSet::default(), WriteSet::default());
-        self.branches.push(Rc::new(Branch { epoch, master, base, parent, written, during_dual_master }));
+        let times = AckTimes::default();
+        self.branches.push(Rc::new(Branch { epoch, master, base, parent, written, during_dual_master, times }));
         number
     }
 
@@ -379,7 +390,7 @@ impl History {
 
     /// Records that a client received a write's acknowledgement. The write is already lost if the surviving log changed
     /// while the acknowledgement was in flight.
-    pub(super) fn written(&mut self, id: RequestId, item: u16, version: Pos) {
+    pub(super) fn written(&mut self, at: SimTime, id: RequestId, item: u16, version: Pos) {
         let (newest, item) = (Rc::make_mut(&mut self.newest), usize::from(item));
         newest.resize(newest.len().max(item + 1), Pos::default());
         if version > newest[item] || self.has_unordered_epochs && version.epoch != newest[item].epoch {
@@ -397,10 +408,16 @@ impl History {
         let (is_new, page) = branch.written.set(version.index);
         let more = during_dual_master && branch.during_dual_master.set(version.index).1;
         self.pages += usize::from(page) + usize::from(more);
+        branch.times.record(version.index, at);
         if is_new && lost {
             self.lost += 1;
             self.conflicting += u64::from(during_dual_master);
-            self.losses.lose(Some(number), 1);
+            self.losses.lose(Part {
+                branch: Some(number),
+                master: Some(branch.master),
+                writes: 1,
+                span: Some((at, at)),
+            });
         }
         if self.pages > limits::PAGES {
             self.compact();
@@ -436,7 +453,7 @@ mod tests {
         history.promoted((A, 1), Pos::default(), None, true);
         for index in 1..=WRITES {
             let id = RequestId { client_group: 0, ordinal: index, is_probe: false };
-            history.written(id, 0, Pos { epoch: 1, index });
+            history.written(SimTime::ZERO, id, 0, Pos { epoch: 1, index });
         }
         history.compact();
         history
@@ -479,7 +496,12 @@ mod tests {
             let before = history.clone();
             let index = WRITES + epoch;
             history.promoted((A, epoch), Pos { epoch: epoch - 1, index: index - 1 }, Some(A), true);
-            history.written(RequestId { client_group: 0, ordinal: index, is_probe: false }, 0, Pos { epoch, index });
+            history.written(
+                SimTime::ZERO,
+                RequestId { client_group: 0, ordinal: index, is_probe: false },
+                0,
+                Pos { epoch, index },
+            );
             let mut pairs = before.branches.iter().zip(&history.branches);
             assert!(pairs.all(|(old, new)| Rc::ptr_eq(old, new)), "epoch {epoch}");
         }
@@ -490,7 +512,7 @@ mod tests {
         let history = long_history();
         let mut clone = history.clone();
         let id = RequestId { client_group: 0, ordinal: 0, is_probe: false };
-        clone.written(id, 0, Pos { epoch: 1, index: WRITES + 1 });
+        clone.written(SimTime::ZERO, id, 0, Pos { epoch: 1, index: WRITES + 1 });
         let shared = |page: &&Rc<Page>| clone.branches[0].written.pages.iter().any(|other| Rc::ptr_eq(other, page));
         let pages = &history.branches[0].written.pages;
         assert_eq!(pages.iter().filter(shared).count(), pages.len() - 1, "only the page that was written to is copied");

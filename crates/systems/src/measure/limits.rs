@@ -39,6 +39,10 @@ pub(crate) const CAUSE_WINDOW_US: Micros = 60_000_000;
 pub(crate) const BRANCHES: usize = 1_024;
 /// Changes of the surviving log whose lost writes can still be restored.
 pub(crate) const LOG_CHANGES: usize = 256;
+/// Times of acknowledged writes that are kept for one promoted log.
+pub(super) const ACK_TIMES: usize = 1_024;
+/// The latest of those, which are exact.
+pub(super) const EXACT_ACK_TIMES: usize = 512;
 /// Log indexes in one page of acknowledged writes.
 pub(crate) const PAGE_PLACES: u32 = 8_192;
 /// Pages of acknowledged writes that are kept in full. Older ones keep only their count.

@@ -196,6 +196,8 @@ pub struct Metrics {
     pub achieved_recovery_us: Option<Micros>,
     /// The most writes lost in a single change of log, for comparison with the recovery point objective.
     pub achieved_loss: u64,
+    /// The longest time whose writes a single change of log has lost, for the same comparison in time.
+    pub achieved_loss_us: Micros,
     /// The metrics of each machine, ordered by ID.
     pub per_node: Vec<NodeMetrics>,
 }

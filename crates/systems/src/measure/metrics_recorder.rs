@@ -16,6 +16,7 @@ use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Sink};
 
 use super::budget::Budget;
 use super::capped::Archive;
+use super::lost_writes::LostWrites;
 use super::metrics::{Availability, MeansByRemedy, Metrics, ProbeMetrics, Reads, Share, Writes, mean};
 use super::nodes::NodeTally;
 use super::operations::Operation;
@@ -144,6 +145,11 @@ impl MetricsRecorder {
         Some(DataLoss { writes: loss.writes.min(self.losses().lost), ..loss }).filter(|loss| loss.writes > 0)
     }
 
+    /// Returns each shard's latest losses of acknowledged writes, without those that two masters still dispute.
+    pub fn lost_writes(&self) -> impl Iterator<Item = LostWrites> {
+        self.shards.iter().flat_map(ShardRecorder::lost_writes)
+    }
+
     /// Returns the number of stale reads and the time of the last one, if there were any.
     pub fn stale_reads(&self) -> Option<(u64, SimTime)> {
         Some((
@@ -215,9 +221,10 @@ impl MetricsRecorder {
         reached_limits::record(&mut self.reached_limits, at, machine, limit);
         if self.cutoff.is_none() && limit.ends_measurement() {
             let (until, time, incidents) = self.status.final_results();
-            let Metrics { availability, probes, achieved_loss, .. } = self.counts(at);
+            let Metrics { availability, probes, achieved_loss, achieved_loss_us, .. } = self.counts(at);
             let availability = Availability { time, ..availability };
-            self.cutoff = Some(Rc::new(Cutoff { until, availability, incidents, probes, achieved_loss }));
+            self.cutoff =
+                Some(Rc::new(Cutoff { until, availability, incidents, probes, achieved_loss, achieved_loss_us }));
         }
     }
 
@@ -551,6 +558,7 @@ impl MetricsRecorder {
             write_response,
             read_response,
             achieved_loss: self.shards.iter().map(ShardRecorder::largest_loss).max().unwrap_or(0),
+            achieved_loss_us: self.shards.iter().map(ShardRecorder::longest_loss_us).max().unwrap_or(0),
             per_node: self.nodes.iter().map(|node| node.metrics(now)).collect(),
             ..Metrics::default()
         }

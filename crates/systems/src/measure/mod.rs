@@ -76,6 +76,7 @@
 //! assert_eq!(probes.availability.unwrap().fraction(), 0.798);
 //! ```
 
+mod ack_times;
 mod budget;
 mod capped;
 mod elections;
@@ -87,6 +88,7 @@ mod invariants;
 pub mod limits;
 pub mod loops;
 mod loss_log;
+mod lost_writes;
 mod metrics;
 mod metrics_recorder;
 mod nodes;
@@ -116,6 +118,7 @@ pub use fates::{Ending, FailedRequest, Fate, FateRecorder};
 pub use faults::FaultRef;
 pub use flights::{Flight, Flights, Lost};
 pub use invariants::{Assumption, Invariant, InvariantChecker, Violation, audit};
+pub use lost_writes::LostWrites;
 pub use metrics::{Availability, MeansByRemedy, Metrics, ProbeMetrics, Reads, Share, Writes};
 pub use metrics_recorder::{ArchivedLists, MetricsRecorder};
 pub use nodes::NodeMetrics;

@@ -4,6 +4,7 @@ use ha_lab_sim::{Micros, SimTime};
 
 use super::MetricsRecorder;
 use super::metrics::{Metrics, Share};
+use crate::ha::Rpo;
 
 /// The result of a run for one objective.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -39,12 +40,15 @@ impl Attainment {
 
 impl MetricsRecorder {
     /// Compares the run up to `now` with an availability in parts per million, an RTO and an RPO.
-    pub fn attainments(&self, now: SimTime, availability_ppm: u32, rto_us: Micros, rpo_writes: u32) -> Attainments {
-        let Metrics { availability, writes, achieved_recovery_us, achieved_loss, .. } = self.metrics(now);
+    pub fn attainments(&self, now: SimTime, availability_ppm: u32, rto_us: Micros, rpo: Rpo) -> Attainments {
+        let Metrics { availability, writes, achieved_recovery_us, achieved_loss, achieved_loss_us, .. } =
+            self.metrics(now);
         // After a limit, the rest of the run may have been without fault, so only what has already missed an objective counts.
         let unmeasured_us = self.measured_until().map_or(0, |until| now.since(until));
-        let achieved_loss =
-            self.cutoff.as_ref().map_or(achieved_loss, |cutoff| cutoff.achieved_loss.min(achieved_loss));
+        let (achieved_loss, achieved_loss_us) =
+            self.cutoff.as_ref().map_or((achieved_loss, achieved_loss_us), |cutoff| {
+                (cutoff.achieved_loss.min(achieved_loss), cutoff.achieved_loss_us.min(achieved_loss_us))
+            });
         let is_too_low = |Share { good, all }| {
             u128::from(good + unmeasured_us) * 1_000_000
                 < u128::from(all + unmeasured_us) * u128::from(availability_ppm)
@@ -56,7 +60,7 @@ impl MetricsRecorder {
             availability: Attainment::of(availability.time.is_some_and(is_too_low), is_measured),
             recovery: Attainment::of(achieved_recovery_us > Some(rto_us), is_measured && has_recovered),
             data_loss: Attainment::of(
-                achieved_loss > rpo_writes.into(),
+                !rpo.allows(achieved_loss, achieved_loss_us),
                 writes.acked > 0 && self.cutoff.is_none() && has_recovered && writes.at_risk == 0,
             ),
         }

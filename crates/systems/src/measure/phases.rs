@@ -1,4 +1,4 @@
-//! The breakdown of an outage: detection, decision, fencing, promotion, redirection.
+//! The breakdown of an outage: detection, decision, fencing, replay, promotion, redirection.
 
 use ha_lab_sim::{Micros, SimTime};
 
@@ -15,7 +15,9 @@ pub struct Phases {
     pub decide_us: Micros,
     /// Until the old master could not write any more.
     pub fence_us: Micros,
-    /// Until the new master had replayed its log and was serving.
+    /// Until the new master had applied the writes that it had only received.
+    pub replay_us: Micros,
+    /// Until the new master was serving.
     pub promote_us: Micros,
     /// Until clients were routed to the new master.
     pub redirect_us: Micros,
@@ -31,6 +33,7 @@ impl Phases {
         self.detect_us
             + self.decide_us
             + self.fence_us
+            + self.replay_us
             + self.promote_us
             + self.redirect_us
             + self.resume_us
@@ -76,6 +79,7 @@ impl Phases {
             detect_us: until(promotion.suspected),
             decide_us: until(promotion.decided),
             fence_us: until(promotion.fenced),
+            replay_us: until(promotion.replayed),
             promote_us: until(Some(promotion.at)),
             redirect_us: until(promotion.routed),
             resume_us: until(Some(ended)),

@@ -16,6 +16,8 @@ struct Attempt {
     false_alarm: bool,
     decided: Option<SimTime>,
     fenced: Option<SimTime>,
+    /// When its replay has ended or will end, if it has one.
+    replayed: Option<SimTime>,
     handed_over: bool,
     /// When the node's machine last came up.
     up: Option<SimTime>,
@@ -32,6 +34,7 @@ pub(super) struct Promotion {
     pub(super) false_alarm: bool,
     pub(super) decided: Option<SimTime>,
     pub(super) fenced: Option<SimTime>,
+    pub(super) replayed: Option<SimTime>,
     pub(super) routed: Option<SimTime>,
     pub(super) planned: bool,
     /// When the new master's machine last came up.
@@ -123,7 +126,17 @@ impl Promotions {
 
     pub(super) fn fenced(&mut self, at: SimTime, node: usize, by: FencedBy) {
         self.attempts[node].fenced = Some(at);
+        self.attempts[node].replayed = None;
         self.attempts[node].handed_over = by == FencedBy::Handover;
+    }
+
+    pub(super) fn replays(&mut self, node: usize, until: SimTime) {
+        self.attempts[node].replayed = Some(until);
+    }
+
+    /// Records the real end of a replay, which a frozen machine reaches late.
+    pub(super) fn end_replay(&mut self, at: SimTime, node: usize) {
+        self.attempts[node].replayed = self.attempts[node].replayed.and(Some(at));
     }
 
     pub(super) fn machine_up(&mut self, at: SimTime, node: usize) {
@@ -186,6 +199,7 @@ impl Promotions {
             false_alarm: attempt.false_alarm,
             decided: attempt.decided,
             fenced: attempt.fenced,
+            replayed: attempt.replayed,
             routed: (is_routed_to || is_half(routed_groups, client_groups)).then_some(at),
             planned,
             up: attempt.up,
@@ -278,6 +292,7 @@ impl Promotions {
             false_alarm: attempt.false_alarm,
             decided: attempt.decided.or(Some(now)),
             fenced: attempt.fenced.or(fences.then_some(now)),
+            replayed: attempt.replayed,
             routed: None,
             planned: false,
             up: attempt.up,

@@ -1,7 +1,7 @@
 //! The limits of the simulator that a run has reached. Most of them end its measurement, because the failures that
 //! follow may be the simulator's, not the system's.
 
-use ha_lab_sim::{MachineId, SimTime};
+use ha_lab_sim::{MachineId, Micros, SimTime};
 
 use super::{Availability, ProbeMetrics, ServiceIncident};
 use crate::ha::limits::Limit;
@@ -23,6 +23,7 @@ pub(super) struct Cutoff {
     pub(super) incidents: Vec<ServiceIncident>,
     pub(super) probes: ProbeMetrics,
     pub(super) achieved_loss: u64,
+    pub(super) achieved_loss_us: Micros,
 }
 
 /// A limit of the simulator that a run has reached.

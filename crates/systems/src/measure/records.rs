@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{MachineId, SimTime};
+use ha_lab_sim::{MachineId, Micros, SimTime};
 
 use super::capped::{Archive, Capped};
 use super::limits;
@@ -31,6 +31,10 @@ pub struct Failover {
     pub outage: Option<usize>,
     /// The acknowledged writes that the failover lost, except those that a later master had.
     pub lost: u64,
+    /// The time that those writes cover: from the oldest one's acknowledgement to the old master's failure.
+    pub data_loss_us: Micros,
+    /// How long the new master took to apply the writes that it had only received.
+    pub replay_us: Micros,
     /// The acknowledged writes that the new master lacks, while the old one disputes its log.
     pub at_risk: u64,
 }
@@ -134,14 +138,15 @@ impl Records {
     }
 
     /// Updates the losses of a shard's failover, unless it has been dropped.
-    pub(super) fn set_losses(&mut self, shard: u8, at: SimTime, lost: u64, at_risk: u64) {
+    pub(super) fn set_losses(&mut self, shard: u8, at: SimTime, losses: (u64, Micros, u64)) {
         let until = self.failovers.partition_point(|failover| failover.at <= at);
         let index = self.failovers[..until].iter().rposition(|failover| failover.shard == shard);
-        let is_outdated =
-            |failover: Failover| failover.at == at && (failover.lost, failover.at_risk) != (lost, at_risk);
+        let is_outdated = |failover: Failover| {
+            failover.at == at && (failover.lost, failover.data_loss_us, failover.at_risk) != losses
+        };
         if let Some(index) = index.filter(|index| is_outdated(self.failovers[*index])) {
             let failover = &mut self.failovers.items_mut()[index];
-            (failover.lost, failover.at_risk) = (lost, at_risk);
+            (failover.lost, failover.data_loss_us, failover.at_risk) = losses;
         }
     }
 }

@@ -248,6 +248,7 @@ fn the_phases_of_a_failover_add_up_to_its_outage() {
         detect_us: 350_000,
         decide_us: 300_000, // including the failed election
         fence_us: 50_000,
+        replay_us: 0,
         promote_us: 150_000,
         redirect_us: 100_000,
         resume_us: 102_000,
@@ -277,7 +278,7 @@ fn a_phase_whose_milestone_is_out_of_order_takes_no_time() {
     trace.decided(1700, B, 2); // then decided
     trace.promoted(1900, B, 2, pos(1, 0));
     let outage = trace.recorder().outages()[0].clone();
-    let Phases { detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us } = outage.phases;
+    let Phases { detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us, .. } = outage.phases;
     assert_eq!((detect_us, decide_us, fence_us, promote_us), (0, 650_000, 0, 200_000));
     assert_eq!((redirect_us, resume_us, repair_us), (0, 202_000, 0));
 }

@@ -53,6 +53,7 @@ fn an_outage_records_its_shard_and_its_phases() {
         detect_us: 850_000, // the manager detects the expired lease
         decide_us: 100_000,
         fence_us: 100_000,
+        replay_us: 0,
         promote_us: 200_000,
         redirect_us: 0, // the balancer had already switched
         resume_us: 202_000,

@@ -131,6 +131,8 @@ fn default(lang: Lang, term: Term) -> &'static str {
         Term::Committed => t.committed,
         Term::OnDisk => t.on_disk,
         Term::Uncommitted => t.uncommitted,
+        Term::Unapplied => t.unapplied,
+        Term::Received => t.received,
         Term::Diverged => t.diverged,
         Term::Truncated => t.truncated,
         Term::Missing => t.missing,

@@ -43,6 +43,8 @@ texts! {
     committed: "committed", "已提交";
     on_disk: "on its disk", "在磁盘上";
     uncommitted: "not committed", "未提交";
+    unapplied: "on disk, not applied", "已落盘，未回放";
+    received: "only in memory", "仅在内存中";
     diverged: "diverged", "已分叉";
     missing: "missing", "缺少";
     truncated: "truncated", "已截断";

@@ -102,6 +102,7 @@ pub(crate) fn amount(lang: Lang, detail: Detail<Ha>) -> String {
     match detail {
         Detail::Number("permille", permille) => times(permille.unsigned_abs()),
         Detail::Command(Command::Load(permille)) => times(permille.into()),
+        Detail::Command(Command::LargeWrite(apply_ms)) => length(lang, u64::from(apply_ms) * 1_000),
         Detail::Number("ppm", share) => ppm(lang, share as u32),
         Detail::Number("ppb", ppb) => format!("{}{}", sign(ppb), ppm(lang, (ppb.unsigned_abs() / 1_000) as u32)),
         Detail::Number(_, us) => format!("{}{}", sign(us), length(lang, us.unsigned_abs())),
@@ -192,6 +193,9 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
         ActionError::NoBackup(target) => {
             let target = name_of(*target);
             say!(lang, "{target} has no backup to restore.", "{target} 没有可供恢复的备份。")
+        }
+        ActionError::NoApplier => {
+            words!(lang, "This system has no standby that applies a log.", "该系统没有需要回放日志的备节点。").into()
         }
         ActionError::SoAlready => words!(lang, "This action would have no effect.", "此操作不会产生任何效果。").into(),
         ActionError::ScriptDecides => words!(lang, "Only your program can change the master.", "只有你的程序才能更换主节点。").into(),

@@ -100,11 +100,23 @@ labels! {
     sync: "Synchronous", "The master waits for every standby in the in-sync set. Only those standbys can be promoted."; "同步", "主节点等同步集中的每个成员都收到写入才确认；也只能提升同步集中的成员。";
     shared_storage: "Shared storage", "All data nodes use the same storage (SAN or NAS) instead of replicating. The storage is a single point of failure."; "共享存储", "不做复制，所有数据节点共用一份存储（SAN 或 NAS）。存储本身是单点故障。";
     standbys_needed of "semi_sync_standbys" "to_write": "Standbys to wait for", "How many standbys must confirm each write in semi-synchronous replication."; "需要确认的备节点数", "半同步时主节点要等待的备节点数量。";
-    durability: "Standby confirms when", "Whether a standby confirms a write when it is in memory, or when it is on disk."; "备节点确认时机", "备节点收进内存就确认，还是落盘后才确认。";
+    durability: "Standby confirms when", "Whether a standby confirms a write when it is in memory, on disk, or applied."; "备节点确认时机", "备节点收进内存就确认，还是落盘后才确认。";
     durability_alone: "Write completes when", "Whether a write is acknowledged when it is in memory, or when it is on disk."; "写入完成时机", "写入内存后就确认，还是落盘后才确认。";
     received: "Received", "The write is in the standby's memory, and is lost if the standby loses power."; "已收到", "写入在备节点内存中：断电会丢失。";
     synced: "On disk", "The write is on the standby's disk, and survives a power loss."; "已落盘", "写入已在备节点磁盘上：断电也不会丢失。";
     received_alone: "In memory", "The write is lost if the node loses power."; "在内存中", "节点断电会丢失。";
+    applied: "Applied", "The standby has also applied the write, so its reads see it."; "已回放", "备节点已回放该写入，在备节点上可以读到。";
+    apply_write: "Time to apply a write", "How long a standby takes to apply one write. 0: at once."; "单条写入的回放耗时", "备节点回放一条写入需要多久。0 表示立即完成。";
+    apply_workers: "Apply workers", "How many writes a standby applies at a time (MySQL: replica_parallel_workers)."; "回放线程数", "备节点同时回放的写入数（MySQL：replica_parallel_workers）。";
+    apply_delays: "Apply delays", "How long after the master each node applies a write, in the order of the nodes."; "延迟回放", "各节点比主节点晚多久回放写入，按节点顺序排列。";
+    apply_delay: "Delay", "How long after the master this node applies a write."; "延迟", "该节点比主节点晚多久回放写入。";
+    has_log_writes: "Limit the log's size", "A standby that has missed more than the master's log keeps needs a full resync."; "限制日志大小", "备节点缺少的写入超出主节点日志的保留范围时，需要全量同步。";
+    log_writes: "Writes in the log", "How many writes the master keeps for standbys that return (Redis: repl-backlog-size)."; "日志保留的写入数", "主节点为重连的备节点保留多少条写入（Redis：repl-backlog-size）。";
+    full_sync_transfer: "Snapshot transfer", "How long it takes to save, send and load the snapshot in a full resync."; "快照传输耗时", "全量同步中生成、发送和加载快照需要多久。";
+    hard_limit_writes: "Buffer's hard limit", "A full resync starts again once the master has buffered this many writes. 0: no limit."; "缓冲区硬限制", "主节点缓冲的写入达到该数量时，全量同步重新开始。0 表示不限。";
+    soft_limit_writes: "Buffer's soft limit", "A full resync starts again if the buffer stays at this many writes. 0: no limit."; "缓冲区软限制", "缓冲的写入持续不低于该数量时，全量同步重新开始。0 表示不限。";
+    soft_limit: "Time at the soft limit", "How long the buffer may stay at its soft limit."; "软限制的持续时间", "缓冲区可以处于软限制之上多久。";
+    waits_for_replay: "Wait for the relay log", "With orchestrator, a promotion waits until the relay log is applied, instead of discarding the rest."; "等待中继日志回放", "使用 orchestrator 时，等新主库回放完中继日志再提升，而不是丢弃剩余部分。";
     synced_alone: "On disk", "The write survives a power loss."; "已落盘", "断电也不会丢失。";
     fallback: "Too few standbys", "What the master does when too few standbys confirm a write."; "备节点不足时", "确认写入的备节点不足时，主节点如何处理。";
     strict: "Block writes", "Writes block until enough standbys are back. No data is lost, but the service is unavailable."; "阻塞写入", "写入一直阻塞，直到备节点恢复：不丢数据，但服务不可用。";
@@ -176,7 +188,7 @@ labels! {
     epochs: "Epochs", "A node that has seen a newer epoch rejects messages from older epochs."; "任期号（epoch）", "节点见到更新的任期号后，会拒绝旧任期的消息。";
 
     // Promotion and failback.
-    recovery: "Log recovery", "The time to replay the log before a promoted node accepts writes."; "日志恢复", "节点升主后、接受写入前重放日志的时间。";
+    recovery: "Log recovery", "The time until a promoted node accepts writes, once it has applied its whole log."; "日志恢复", "节点升主并回放完日志后，到接受写入所需的时间。";
     recovery_alone of "single_node_recovery": "Log recovery", "The time to replay the log before the node serves requests again."; "日志恢复", "节点恢复服务前重放日志的时间。";
     failback of "has_failback_after": "Failback", "Whether the preferred master takes over again after it recovers."; "回切", "首选主节点恢复后，是否切换回去。";
     failback_none: "None", "The new master stays master."; "不回切", "新主节点继续担任主节点。";
@@ -260,6 +272,8 @@ labels! {
     seed: "Seed", "The same seed and the same actions always produce exactly the same run."; "种子", "种子和操作相同时，运行过程完全一致。";
     objective of "availability": "Objective", "The target availability (SLO)."; "目标", "可用性目标（SLO）。";
     rto: "Recovery time objective (RTO)", "The longest acceptable outage."; "恢复时间目标（RTO）", "可接受的最长中断。";
+    has_rpo_time of "has_rpo": "RPO as a time", "Limits the lost data by the time that it covers, instead of by the number of writes."; "按时间计算 RPO", "按丢失数据覆盖的时长计算，而不是按写入条数。";
+    rpo_time of "rpo": "RPO", "One failover may lose the writes of this long before the failure."; "RPO 时长", "一次故障转移最多可以丢失故障前这段时间内的写入。";
     rpo of "rpo_writes": "Recovery point objective (RPO)", "The maximum acceptable data loss."; "恢复点目标（RPO）", "可接受的最大数据丢失。";
 }
 
@@ -392,7 +406,8 @@ labels! {
     detect: "Detect", "The time until a standby, a health check or VRRP notices the failure."; "检测", "从故障到备节点、健康检查或 VRRP 发现故障的时间。";
     decide: "Elect", "The time to choose the new master, including failed attempts."; "选举", "选出新主节点的时间，包括失败的尝试。";
     fence: "Fence", "The time to make sure that the old master can't write."; "隔离", "确保旧主节点不能再写入的时间。";
-    promote: "Promote", "The time until the new master has replayed its log and accepts writes."; "升主", "新主节点重放日志、开始接受写入的时间。";
+    replay: "Replay", "The time in which the new master applies the writes that it had only received."; "回放", "新主节点回放积压写入的时间。";
+    promote: "Promote", "The time until the new master has started its service and accepts writes."; "升主", "新主节点启动服务、开始接受写入的时间。";
     redirect: "Redirect", "The time until requests are routed to the machines that take over."; "切流", "把请求切到接管机器上的时间。";
     resume: "Resume", "The time until a probe succeeds again."; "恢复服务", "到探测重新成功为止的时间。";
     repair: "Repair", "The time until the fault was repaired, in an outage that no failover ended."; "修复", "没有发生故障转移时，等待故障修复的时间。";

@@ -180,6 +180,13 @@ fn expected(lang: Lang, unit: &Unit) -> String {
         Unit::Minutes => words!(lang, "minutes, or a time such as 90s or 8h", "分钟数，或 90s、8h 这样的时间").into(),
         Unit::Ticks => words!(lang, "a whole number of ticks", "节拍数（整数）").into(),
         Unit::Bytes => words!(lang, "bytes, or a size such as 16MB", "字节数，或 16MB 这样的大小").into(),
+        Unit::Megabytes => words!(lang, "megabytes, or a size such as 1GB", "MB 数，或 1GB 这样的大小").into(),
+        Unit::BufferLimit => words!(
+            lang,
+            "a hard limit, a soft limit and its seconds, such as replica 256mb 64mb 60",
+            "硬限制、软限制及其秒数，例如 replica 256mb 64mb 60"
+        )
+        .into(),
         Unit::Fraction => words!(lang, "a fraction such as 0.15", "小数，例如 0.15").into(),
         Unit::Flag => words!(lang, "true or false", " true 或 false").into(),
         Unit::Nodes => words!(

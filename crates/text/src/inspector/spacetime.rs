@@ -207,7 +207,7 @@ fn note_briefly(lang: Lang, note: &Note, names: &Names) -> Option<String> {
         Note::FenceFailed { .. } => words!(lang, "fencing fails", "隔离失败").into(),
         Note::Fenced { by: FencedBy::Nothing | FencedBy::Epoch, .. } => return None,
         Note::Fenced { .. } => words!(lang, "old master fenced", "旧主节点已隔离").into(),
-        Note::Promoting { .. } => words!(lang, "replays its log", "重放日志").into(),
+        Note::Promoting { .. } => words!(lang, "is being promoted", "正在升主").into(),
         Note::SteppedDown { why: StepDown::LeaseLost, .. } => words!(lang, "lease expired", "租约到期").into(),
         Note::SteppedDown { .. } => words!(lang, "steps down", "退位").into(),
         Note::StaleRefused { from, .. } => {

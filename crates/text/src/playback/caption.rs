@@ -11,6 +11,7 @@ use crate::analysis::why::chain::{fault, held_back, other_faults};
 use crate::data::{DataNews, PartitionNews};
 use crate::families::cluster::manager::{ShardNews, step_of_shard, wait_too};
 use crate::playback::explain::{describe_belief, list, master_word};
+use crate::playback::lag::{self, Lag};
 use crate::playback::{condition, intervention};
 use crate::{Lang, Names, Terminology, count, duration};
 
@@ -29,6 +30,8 @@ pub struct Caption {
     pub has_earlier_loss: bool,
     /// What it says about the data, in place of the number of lost writes.
     pub data: Option<DataNews>,
+    /// Why these standbys are behind.
+    pub lag: Option<(Lag, Vec<MachineId>)>,
     /// What a partition has to do with the change of master.
     pub partition: Option<PartitionNews>,
     /// What the situation means for the shards of a cluster.
@@ -75,6 +78,8 @@ pub enum Step {
     Elect,
     /// The old master is kept from writing.
     Fence,
+    /// The chosen node applies the writes that it had only received.
+    Replay,
     /// The chosen node becomes master.
     Promote,
     /// Requests are sent to the new master.
@@ -117,6 +122,7 @@ impl Step {
             Self::Detect => phase!(detect),
             Self::Elect => phase!(decide),
             Self::Fence => phase!(fence),
+            Self::Replay => phase!(replay),
             Self::Promote => phase!(promote),
             Self::Redirect => phase!(redirect),
             Self::Resume => phase!(resume),
@@ -134,6 +140,7 @@ impl Caption {
             also: None,
             has_earlier_loss: false,
             data: None,
+            lag: None,
             partition: None,
             shards: None,
             other_shards: Vec::new(),
@@ -162,6 +169,7 @@ impl Caption {
             strain,
             self.held_back.as_ref().map_or_default(|it| held_back(lang, it, names)),
             others,
+            self.lag.as_ref().map_or_default(|(lag, standbys)| lag.text(lang, standbys, names)),
             self.impact(lang).to_owned(),
             self.data(lang, names),
             command,
@@ -367,6 +375,14 @@ fn takeover(lang: Lang, situation: &Situation, names: &Names) -> String {
                 lang,
                 "{node} was chosen, and first makes sure that the old {word} can't write.",
                 "{node} 当选，要先确保旧{word}不能再写入。"
+            )
+        }
+        Situation::Replaying { node, writes, takes_us } => {
+            let (node, writes, takes) = (name(node), lag::writes(lang, *writes), duration(lang, *takes_us));
+            say!(
+                lang,
+                "{node} was chosen, but must replay {writes} before it can serve. That takes {takes}.",
+                "{node} 当选，但要先回放 {writes}才能提供服务，需要 {takes}。"
             )
         }
         Situation::Promoting(node) => {

@@ -18,6 +18,7 @@ pub(crate) fn allowed(lang: Lang, limit: Limit) -> String {
         Limit::UnacknowledgedRequests => words!(lang, "requests waiting for replication", "个等待复制的请求"),
         Limit::RememberedWrites => words!(lang, "writes remembered to detect duplicates", "条用于去重的写入记录"),
         Limit::RetainedEntries => words!(lang, "log entries kept to detect duplicates", "条用于去重的日志"),
+        Limit::UnappliedEntries => words!(lang, "unapplied log entries", "条未回放的日志"),
         Limit::UncommittedEntries => words!(lang, "uncommitted log entries", "条未提交的日志"),
         Limit::OutstandingProposals => words!(lang, "uncommitted proposals", "个未提交的提案"),
         Limit::HeldMessages => words!(lang, "messages waiting for a disk sync", "条等待刷盘的消息"),
@@ -57,6 +58,9 @@ pub fn reached(lang: Lang, reached: &ReachedLimit, names: &Names) -> String {
     let allowed = allowed(lang, reached.limit);
     let effect = match reached.limit {
         Limit::EntriesAboveHighWatermark => words!(lang, "Reads may see writes too early.", "读取可能过早看到写入。"),
+        Limit::UnappliedEntries => {
+            words!(lang, "The standby applies older writes too early.", "备节点会提前回放较早的写入。")
+        }
         Limit::RememberedWrites | Limit::RetainedEntries => {
             words!(lang, "A retried write may be applied twice.", "重试的写入可能被执行两次。")
         }

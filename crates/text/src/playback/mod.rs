@@ -4,4 +4,5 @@ pub mod caption;
 pub(crate) mod condition;
 pub mod explain;
 pub(crate) mod intervention;
+pub mod lag;
 pub mod limit;

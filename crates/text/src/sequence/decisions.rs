@@ -122,6 +122,12 @@ impl Wording<'_> {
             D::HasPriority => words!(lang, "has priority over the other master", "优先级高于另一个主节点"),
             D::Fences => words!(lang, "the old master is fenced", "旧主节点已被隔离"),
             D::OutwaitsLease => words!(lang, "the old lease has expired", "旧租约已过期"),
+            D::Replays if waited_us.is_none() => words!(lang, "has applied its whole log", "回放完毕"),
+            D::Replays => return say!(lang, "replays unapplied writes for {wait}", "回放积压的写入，用时 {wait}"),
+            D::DiscardsUnapplied { writes } => {
+                let writes = crate::playback::lag::writes(lang, writes);
+                return say!(lang, "discards {writes} from its relay log", "丢弃中继日志中的 {writes}");
+            }
             D::StartsUp if waited_us.is_none() => words!(lang, "has started up", "启动完成"),
             D::StartsUp => return say!(lang, "start-up and recovery take {wait}", "启动和恢复用时 {wait}"),
             D::Loses { votes, needed, .. } | D::LacksVotes { votes, needed } => {

@@ -102,6 +102,7 @@ impl Wording<'_> {
             | Body::WhoHas
             | Body::DnsQuery
             | Body::Follow { .. }
+            | Body::LogRemoved { .. }
             | Body::Copy { .. }
             | Body::Mount { .. }
             | Body::Mounted { .. }

@@ -54,11 +54,11 @@ pub enum NodeActivity {
         /// Time until its fencing timer fires, or 0 if none is running.
         left_us: Micros,
     },
-    /// The node starts the service and replays its log.
-    Replays {
+    /// The node replays its log, or starts the service.
+    Promotes {
         /// The epoch in which it will be master.
         epoch: u32,
-        /// Time until it accepts writes.
+        /// Time until that stage ends.
         left_us: Micros,
     },
     /// The node reads the log from shared storage.
@@ -162,7 +162,7 @@ pub fn doing(lang: Lang, doing: NodeActivity, names: &Names) -> String {
                 "正在隔离旧主节点（任期 {epoch}）：还需 {left}"
             )
         }
-        NodeActivity::Replays { epoch, left_us } => {
+        NodeActivity::Promotes { epoch, left_us } => {
             let left = countdown(lang, left_us);
             say!(lang, "becoming master (epoch {epoch}): {left} left", "正在升为主节点（任期 {epoch}）：还需 {left}")
         }
@@ -227,7 +227,7 @@ pub fn doing_briefly(lang: Lang, activity: NodeActivity, names: &Names) -> Strin
         NodeActivity::Fences { epoch, .. } | NodeActivity::Reads { epoch } => {
             say!(lang, "epoch {epoch}", "任期 {epoch}")
         }
-        NodeActivity::Replays { left_us, .. }
+        NodeActivity::Promotes { left_us, .. }
         | NodeActivity::Copies { left_us }
         | NodeActivity::Restores { left_us } => {
             let left = countdown(lang, left_us);

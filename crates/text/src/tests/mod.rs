@@ -619,6 +619,7 @@ fn actions_and_action_errors_are_well_formed() {
         ActionError::NobodyToOwn(1),
         ActionError::IsMaster(Target::Node(0)),
         ActionError::NoBackup(Target::Node(0)),
+        ActionError::NoApplier,
         ActionError::SoAlready,
         ActionError::MembersElect,
         ActionError::Stateless,

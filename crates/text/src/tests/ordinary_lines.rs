@@ -202,7 +202,7 @@ fn a_line_that_the_lab_cannot_run_says_why() {
         (database("kafka", "acks: 1, min.insync.replicas: 4"), "min.insync.replicas ≤ replication.factor"),
         (database("keepalived", "track_script: false"), "doesn't model it"),
         (database("keepalived", "state: PRIMARY"), "MASTER"),
-        (database("redis", "repl-backlog-size: 1mb"), "doesn't model it"),
+        (database("redis", "repl-backlog-ttl: 60"), "doesn't model it"),
         (database("mha", "candidate_master: 1"), "doesn't model it"),
         ("load_balancers: {product: nginx, proxy_next_upstream: error http_404}".into(), "one or more of: "),
         ("database: {product: mysql}".into(), ": mha, orchestrator, mysql-group-replication."),

@@ -83,6 +83,9 @@ pub fn fault_mark(lang: Lang, origin: Origin, fault: &Fault<Ha>, name: &str) -> 
         Fault::Command(_, Command::BadRelease) => words!(lang, "Bad release", "错误发布").into(),
         Fault::Command(_, Command::Own(request)) => crate::data::request(lang, request, &Names::PLAIN),
         Fault::Command(_, Command::SendPoison) => words!(lang, "Poison write", "毒丸写入").into(),
+        Fault::Command(_, Command::LargeWrite(_)) => words!(lang, "Large write", "大事务").into(),
+        Fault::Command(_, Command::ResumeApply) => say!(lang, "{name}: apply resumed", "{name} 恢复回放"),
+        Fault::Command(_, Command::Reinit) => say!(lang, "Reinit {name}", "重建 {name}"),
         Fault::Command(_, Command::Leave) => say!(lang, "{name} stopped", "{name} 停止"),
         Fault::Command(_, Command::Drain(_)) => say!(lang, "{name} drained", "{name} 排空"),
         Fault::Command(_, Command::AddNode(_) | Command::AddMember(_) | Command::Join) => {

@@ -15,6 +15,7 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::measure::{Operation, OperationState};
 use ha_lab_systems::sort;
 use ha_lab_text::data::{Labels, widest};
+use ha_lab_text::playback::lag::to_apply;
 use ha_lab_text::{Lang, Names};
 
 use super::replicas::{Replica, replicas};
@@ -45,6 +46,10 @@ pub enum CellState {
     OnDisk,
     /// An entry that isn't committed yet.
     Uncommitted,
+    /// An entry on a standby's disk that it hasn't applied, so that its reads don't see it.
+    Unapplied,
+    /// An entry that a standby has neither applied nor synced.
+    Received,
     /// An entry that the master's log doesn't have.
     Diverged,
     /// The user's write was here, and the node has removed it.
@@ -83,6 +88,8 @@ impl Cell {
         match self.state {
             CellState::Committed | CellState::OnDisk => ([colour, colour, "--on-phase"], false),
             CellState::Uncommitted => (["--surface", colour, colour], true),
+            CellState::Unapplied => (["--warn-soft", "--warn-line", "--warn"], false),
+            CellState::Received => (["--surface", "--warn-line", "--warn"], true),
             CellState::Diverged => (["--down-soft", "--down-line", "--down"], false),
             CellState::Truncated => (["--surface", "--down-line", "--down"], true),
             CellState::Snapshot => (["--sunken", "--edge", "--muted"], false),
@@ -108,6 +115,8 @@ impl Cell {
             CellState::Committed => Term::Committed,
             CellState::OnDisk => Term::OnDisk,
             CellState::Uncommitted => Term::Uncommitted,
+            CellState::Unapplied => Term::Unapplied,
+            CellState::Received => Term::Received,
             CellState::Diverged => Term::Diverged,
             CellState::Truncated => Term::Truncated,
             CellState::Snapshot => Term::Snapshot,
@@ -365,6 +374,8 @@ impl Logs<'_> {
         };
         let state = match () {
             () if diverged.is_some_and(|first| first <= index) => CellState::Diverged,
+            () if index > replica.applied && index > replica.synced => CellState::Received,
+            () if index > replica.applied => CellState::Unapplied,
             () if self.replicas.iter().any(commits) => CellState::Committed,
             () if replica.committed.is_none() => CellState::OnDisk,
             () => CellState::Uncommitted,
@@ -389,6 +400,10 @@ impl Logs<'_> {
         let lacking = leading.newest_first().take_while(|(pos, _)| pos.index > replica.log.last_index());
         let own = lacking.filter(|(_, entry)| entry.own_value().is_some());
         let behind = if self.writes.is_empty() { writes_behind(replica.log, leading) } else { own.count() as u32 };
+        let is_counted =
+            |entry: &Entry| if self.writes.is_empty() { entry.is_write() } else { entry.own_value().is_some() };
+        let unapplied = replica.log.newest_first().take_while(|(pos, _)| pos.index > replica.applied);
+        let unapplied = unapplied.filter(|(_, entry)| is_counted(entry)).count() as u32;
         // Even a gap of probes decides a vote.
         let is_ahead = |other: &Replica| other.committed.is_some() && other.log.last() > replica.log.last();
         let (text, ink) = match () {
@@ -398,6 +413,7 @@ impl Logs<'_> {
             () if has(CellState::Truncated) || self.was_truncated(replica.machine) => {
                 (labels.word(Term::Truncated), "--warn")
             }
+            () if unapplied > 0 => (to_apply(labels.lang, unapplied), "--warn"),
             () if behind > 0 => (labels.behind(behind), "--muted"),
             () if self.master.is_none() && self.replicas.iter().any(is_ahead) => {
                 (labels.word(Term::ShorterLog), "--muted")

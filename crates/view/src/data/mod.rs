@@ -2,6 +2,7 @@
 
 mod grid;
 mod history;
+pub(crate) mod lag;
 pub(crate) mod messages;
 pub(crate) mod news;
 pub(crate) mod replicas;

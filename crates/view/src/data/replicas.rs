@@ -21,6 +21,9 @@ pub(super) struct Replica<'a> {
     pub log: LogRef<'a>,
     /// The last index that it knows to be committed, if it runs.
     pub committed: Option<u32>,
+    /// The last index on its disk, and the last that it has applied.
+    pub synced: u32,
+    pub applied: u32,
 }
 
 pub(super) fn replicas(world: &World<Ha>) -> Vec<Replica<'_>> {
@@ -32,7 +35,11 @@ pub(super) fn replicas(world: &World<Ha>) -> Vec<Replica<'_>> {
             Some(storage) => *id == storage || process.and_then(Node::masters).is_some(),
             None => config.shards() == 1 || node.is_some() || process.is_none() && log.last_index() > 0,
         };
+        let disk = world.machine(*id).disk().image();
+        let stored = disk.shards.first().unwrap_or(disk).applied;
         has_copy.then(|| Replica {
+            synced: node.map_or(u32::MAX, DataNode::synced_index),
+            applied: node.map(DataNode::applied_index).or(stored).unwrap_or(u32::MAX),
             machine: *id,
             log,
             committed: node.map(DataNode::committed).or(member.map(Member::committed)),
@@ -61,11 +68,11 @@ pub(crate) fn value_tag(player: &Player, machine: MachineId, lang: Lang, names: 
     let value = if let Some(cache) = process.and_then(Node::cache) {
         recorder.own_value(cache.own_version(world.machine(machine).local(world.now()))?)
     } else {
-        let log = replicas(world).into_iter().find(|replica| replica.machine == machine)?.log;
-        // A master or a member shows what a read would return.
+        let Replica { log, applied, .. } = replicas(world).into_iter().find(|replica| replica.machine == machine)?;
+        // A node shows what a read would return.
         let of_master =
             process.and_then(only_node).filter(|node| node.as_master().is_some()).map(DataNode::acknowledged);
-        let last = of_master.or(process.and_then(Node::member).map(Member::committed)).unwrap_or(u32::MAX);
+        let last = of_master.or(process.and_then(Node::member).map(Member::committed)).unwrap_or(applied);
         let newest = log.newest_first().filter(|(pos, _)| pos.index <= last).find_map(|(_, entry)| entry.own_value());
         newest.unwrap_or_else(|| recorder.own_value(log.compacted_own_version()))
     };

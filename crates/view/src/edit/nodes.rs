@@ -154,6 +154,13 @@ pub(super) fn drop_addition(session: &mut Session, nth: usize) -> bool {
     true
 }
 
+/// Removes a node's value from a list that may be shorter than the number of nodes.
+fn remove_from<T>(list: &mut Vec<T>, index: u8) {
+    if usize::from(index) < list.len() {
+        list.remove(index.into());
+    }
+}
+
 /// Removes one initial node from a system, and lowers the numbers that depend on it.
 pub(super) fn shrink(system: &mut Setup, index: u8) {
     let limit_confirmations = |replication: &mut Replication, available: u8| {
@@ -161,11 +168,6 @@ pub(super) fn shrink(system: &mut Setup, index: u8) {
             let standbys = standbys.min(available);
             replication.mode =
                 if standbys == 0 { ReplicationMode::Async } else { ReplicationMode::SemiSync { standbys } };
-        }
-    };
-    let remove_from = |list: &mut Vec<u32>| {
-        if usize::from(index) < list.len() {
-            list.remove(index.into());
         }
     };
     match system {
@@ -185,7 +187,8 @@ pub(super) fn shrink(system: &mut Setup, index: u8) {
         Setup::MasterStandby(options) => {
             options.never_promoted -= u8::from(index + options.never_promoted > options.standbys);
             options.standbys -= 1;
-            remove_from(&mut options.replica_priorities);
+            remove_from(&mut options.replica_priorities, index);
+            remove_from(&mut options.apply.delays_us, index);
             if let Decision::Manager(lease) = &mut options.decision
                 && let Some(agent) = &mut lease.agent
             {
@@ -199,7 +202,7 @@ pub(super) fn shrink(system: &mut Setup, index: u8) {
             DataPath::ThroughTheLog => {
                 cluster.arbiters -= u8::from(index >= cluster.data_members());
                 cluster.members -= 1;
-                remove_from(&mut cluster.logs);
+                remove_from(&mut cluster.logs, index);
             }
             DataPath::Workers(workers) if index >= workers.count || workers.count == 1 => workers.spares -= 1,
             DataPath::Workers(workers) => {
@@ -210,7 +213,7 @@ pub(super) fn shrink(system: &mut Setup, index: u8) {
         },
         Setup::Pool(pool) => {
             pool.nodes -= 1;
-            remove_from(&mut pool.balancer.weights);
+            remove_from(&mut pool.balancer.weights, index);
         }
         // The others have a fixed number of nodes.
         _ => {}

@@ -1,6 +1,7 @@
 //! What the user fills in: the settings, actions, numbers and the scenario as text.
 
 pub mod actions;
+pub(crate) mod lag_form;
 pub(crate) mod machines;
 pub mod number_input;
 pub mod outage_interval;

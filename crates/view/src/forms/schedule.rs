@@ -333,6 +333,9 @@ fn kinds(current: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)
         | Action::ForceNewCluster { .. }
         | Action::ManagerFull { .. } => targets.shape.has_ensemble(),
         Action::Promote { .. } if targets.shape.has_ensemble() => false,
+        Action::PauseApply { .. } | Action::ResumeApply { .. } | Action::LargeWrite { .. } | Action::Reinit { .. } => {
+            action.suits(&targets.scenario.config(0))
+        }
         _ if action.descriptor().needs_agent => targets.scenario.config(0).agent().is_some(),
         Action::RestoreBackup { .. } => targets.scenario.has_backups(),
         _ => is_offered(action, &targets.layout),

@@ -5,9 +5,11 @@
 use ha_lab_engine::explain::{Assessment, ClusterState, Condition, Intervention, Reason, Strain, WaitPhase, faults};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
+use ha_lab_sim::Event;
 use ha_lab_sim::SimTime;
+use ha_lab_systems::ha;
+use ha_lab_systems::ha::note::{LagNote, Note};
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_systems::ha::{self, Config};
 use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};
 use ha_lab_text::playback::caption::{Caption, Impact, Situation, Step};
 
@@ -61,7 +63,7 @@ impl Narration {
         let current = failover.and_then(step_of).filter(|step| is_planned || *step != Step::Handover);
         let has_failed_over = matches!(situation, Situation::Recovered(_, Some(_)));
         let progress = (current.is_some() || has_failed_over)
-            .then(|| Progress { steps: steps(player.world().config(), current, is_planned), current });
+            .then(|| Progress { steps: steps(player, current, is_planned), current });
         let progress = progress.or_else(|| replacement(&situation, also.as_ref()));
         let is_early = (current.is_some()
             || has_recent_fault
@@ -81,7 +83,7 @@ impl Narration {
         (caption.also, caption.has_earlier_loss, caption.shards) = (also, has_earlier_loss, shards);
         // Which queues are full changes faster than anyone can read it.
         (caption.other_faults, caption.strain) = (other_faults, strain.filter(|strain| *strain == Strain::Timeouts));
-        caption.held_back = held_back;
+        (caption.held_back, caption.lag) = (held_back, crate::data::lag::news(player, &caption.situation));
         caption.is_provisional = status.is_some_and(|status| status.is_provisional);
         caption.intervention = Intervention::needed(player.world());
         // Waiting doesn't help clients that are cut off, and the master that is left after a split brain isn't new.
@@ -148,6 +150,7 @@ pub(super) fn step_of(phase: WaitPhase) -> Option<Step> {
         WaitPhase::Handover | WaitPhase::Shutdown => Step::Handover,
         WaitPhase::Election | WaitPhase::RepeatedElections | WaitPhase::Operator | WaitPhase::Monitor => Step::Elect,
         WaitPhase::Fencing => Step::Fence,
+        WaitPhase::Replay => Step::Replay,
         WaitPhase::Promotion => Step::Promote,
         WaitPhase::Redirection => Step::Redirect,
         WaitPhase::FirstWrite => Step::Resume,
@@ -156,7 +159,8 @@ pub(super) fn step_of(phase: WaitPhase) -> Option<Step> {
 }
 
 /// Returns the phases of the outage breakdown that a failover of this system has.
-fn steps(config: &Config, current: Option<Step>, is_planned: bool) -> Vec<Step> {
+fn steps(player: &Player, current: Option<Step>, is_planned: bool) -> Vec<Step> {
+    let config = player.world().config();
     let fencing = &config.nodes.fencing;
     let mut steps = vec![Step::Detect, Step::Elect, Step::Promote, Step::Redirect, Step::Resume];
     if is_planned {
@@ -167,5 +171,18 @@ fn steps(config: &Config, current: Option<Step>, is_planned: bool) -> Vec<Step> 
     if current == Some(Step::Fence) && !steps.contains(&Step::Fence) {
         steps.insert(2, Step::Fence);
     }
+    if current == Some(Step::Replay) || current.is_none_or(|step| step > Step::Replay) && has_replayed(player) {
+        steps.insert(steps.len() - 3, Step::Replay);
+    }
     steps
+}
+
+/// Whether the latest promotion began with a replay.
+fn has_replayed(player: &Player) -> bool {
+    let latest = player.key_events().iter().rev().find_map(|record| match record.event {
+        Event::Note { note: Note::Lag(LagNote::Replaying { .. }), .. } => Some(true),
+        Event::Note { note: Note::Fenced { .. }, .. } => Some(false),
+        _ => None,
+    });
+    latest == Some(true)
 }

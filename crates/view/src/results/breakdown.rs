@@ -11,11 +11,14 @@ use ha_lab_text::playback::caption::Step;
 
 /// The colours of the phases, as CSS custom properties.
 const COLOURS: [&str; 7] = ["--p0", "--p1", "--p2", "--p3", "--p4", "--p5", "--p6"];
+/// The colour of the phase Replay, which other waits don't get.
+const REPLAY_COLOUR: &str = "--cold";
 /// The phases of a failover, in order.
-const FAILOVER: [explain::WaitPhase; 7] = [
+const FAILOVER: [explain::WaitPhase; 8] = [
     explain::WaitPhase::Detection,
     explain::WaitPhase::Election,
     explain::WaitPhase::Fencing,
+    explain::WaitPhase::Replay,
     explain::WaitPhase::Promotion,
     explain::WaitPhase::Redirection,
     explain::WaitPhase::FirstWrite,
@@ -62,7 +65,8 @@ impl Breakdown {
         let step_of = |wait| failover_phase(wait).filter(|_| player.scenario().kubernetes().is_none());
         let total = |step| waits.iter().filter(|(wait, _)| step_of(*wait) == Some(step)).map(|(_, us)| us).sum();
         let mut steps = failover_phases(lang, &total);
-        for (phase, step) in steps.iter_mut().zip([Step::Detect, Step::Elect, Step::Fence, Step::Promote]) {
+        for (phase, step) in steps.iter_mut().zip([Step::Detect, Step::Elect, Step::Fence, Step::Replay, Step::Promote])
+        {
             if let Some([name, explain]) = step_of_shard(lang, step).filter(|_| has_owners(player.world().config())) {
                 (phase.name, phase.explain) = (name.into(), explain.into());
             }
@@ -134,19 +138,22 @@ fn failover_phase(wait: explain::WaitPhase) -> Option<explain::WaitPhase> {
     }
 }
 
-/// Returns the seven phases of a failover.
+/// Returns the phases of a failover.
 pub(crate) fn failover_phases(lang: Lang, length_us: &dyn Fn(explain::WaitPhase) -> Micros) -> Vec<BreakdownPhase> {
     let f = lang.metric_labels();
     let labels = [
         ("detect", f.detect),
         ("decide", f.decide),
         ("fence", f.fence),
+        ("replay", f.replay),
         ("promote", f.promote),
         ("redirect", f.redirect),
         ("resume", f.resume),
         ("repair", f.repair),
     ];
-    let phases = labels.into_iter().zip(FAILOVER).zip(COLOURS).map(|(((id, label), wait), colour)| BreakdownPhase {
+    let mut colours = COLOURS.to_vec();
+    colours.insert(3, REPLAY_COLOUR);
+    let phases = labels.into_iter().zip(FAILOVER).zip(colours).map(|(((id, label), wait), colour)| BreakdownPhase {
         id,
         name: label.name.into(),
         explain: label.explain.into(),

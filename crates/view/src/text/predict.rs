@@ -397,6 +397,12 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
             "新主节点就绪后请求立即恢复",
             "故障转移完成后，熔断器、只读模式、被动健康检查或重试风暴可能仍使请求失败。"
         ),
+        Assumption::NoLag => label!(
+            "Standbys don't lag",
+            "The model leaves out the replay before a promotion, and the resync of a standby that has missed too much.",
+            "备节点没有复制延迟",
+            "模型不包含升主前的日志回放，也不包含落后过多的备节点所需的全量同步。"
+        ),
         Assumption::AnswersInTime => label!(
             "Requests are answered within their timeout",
             "A write on a new connection takes longer than its timeout, so requests may fail although every machine is up.",

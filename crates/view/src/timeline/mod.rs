@@ -1,5 +1,6 @@
 //! The timeline below the stage: its scale, its chart and its marks.
 
+pub mod brackets;
 pub mod chart;
 pub mod marks;
 pub mod scale;

@@ -152,6 +152,7 @@ fn phases_json(phases: &Phases) -> Value {
         "detect": phases.detect_us,
         "decide": phases.decide_us,
         "fence": phases.fence_us,
+        "replay": phases.replay_us,
         "promote": phases.promote_us,
         "redirect": phases.redirect_us,
         "resume": phases.resume_us,

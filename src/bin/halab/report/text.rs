@@ -128,9 +128,14 @@ impl Report<'_> {
                     "丢失 {lost} 次已确认的写入，另有 {at_risk} 次可能丢失"
                 ),
             };
+            let [span, replay] = [failover.data_loss_us, failover.replay_us].map(|us| i18n::duration(lang(), us));
+            let span =
+                if failover.lost > 0 { tr!(" ({span} of data)", "（{span}的数据）") } else { String::new() };
+            let replay =
+                if failover.replay_us > 0 { tr!("; replay {replay}", "；回放 {replay}") } else { String::new() };
             let text = tr!(
-                "{} {} → {} in epoch {}; {losses}{}",
-                "{} {} → {}，任期 {}；{losses}{}",
+                "{} {} → {} in epoch {}; {losses}{span}{replay}{}",
+                "{} {} → {}，任期 {}；{losses}{span}{replay}{}",
                 clock(failover.at),
                 failover.from.map_or("–".to_owned(), |node| self.name_of(node)),
                 self.name_of(failover.to),

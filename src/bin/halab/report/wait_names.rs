@@ -38,6 +38,8 @@ fn of_timeout(timeout: Timeout) -> &'static str {
         Timeout::Tilt => "tilt",
         Timeout::Operator => "operator",
         Timeout::Fencing => "fencing",
+        Timeout::Replay => "replay",
+        Timeout::Apply => "apply",
         Timeout::Promotion => "promotion",
         Timeout::Handover => "handover",
         Timeout::Replication => "replication",
@@ -77,6 +79,9 @@ fn of_rule(rule: Rule) -> &'static str {
         Rule::Unschedulable => "unschedulable",
         Rule::NoEviction => "no_eviction",
         Rule::KeepsLease => "keeps_lease",
+        Rule::ApplyPaused => "apply_paused",
+        Rule::SlowApply => "slow_apply",
+        Rule::NeedsReinit => "needs_reinit",
         Rule::Product(Hold::Patroni(why)) => match why {
             Ineligible::Paused => "paused",
             Ineligible::NotSynchronous => "not_synchronous",

@@ -44,6 +44,7 @@ impl Facts<'_> {
             WaitPhase::Handover => self.handover(owner?),
             WaitPhase::Fencing => owner.map(Situation::Fencing),
             WaitPhase::Promotion => self.promoted(chain, owner?).map(|node| self.promoting(node)),
+            WaitPhase::Replay => self.replaying(owner?),
             WaitPhase::Redirection => {
                 (self.new_master(chain).map(Situation::Redirecting).or_else(|| self.slowness(master?)))
                     .or_else(|| self.about_route(chain))

@@ -4,7 +4,7 @@ use ha_lab_sim::{Event, Fault, MachineId, SimTime};
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::manager::registry;
 use ha_lab_systems::ha::message::Command;
-use ha_lab_systems::ha::note::{Note, StepDown};
+use ha_lab_systems::ha::note::{LagNote, Note, StepDown};
 use ha_lab_systems::ha::shape::Decider;
 
 use super::{Facts, Situation};
@@ -37,8 +37,10 @@ impl Facts<'_> {
                 self.new_master(chain)
                     .map(|new| if is_routed(new) { WaitPhase::FirstWrite } else { WaitPhase::Redirection })
             }
-            phase => Some(phase)
-                .filter(|phase| matches!(phase, WaitPhase::Handover | WaitPhase::Fencing | WaitPhase::Promotion)),
+            phase @ (WaitPhase::Handover | WaitPhase::Fencing | WaitPhase::Replay | WaitPhase::Promotion) => {
+                Some(phase)
+            }
+            _ => None,
         }
     }
 
@@ -95,11 +97,26 @@ impl Facts<'_> {
     pub(super) fn promoting(&self, node: MachineId) -> Situation {
         if self.world.config().shape().decider == Decider::Nobody {
             Situation::Tiers(Condition::Starting(vec![node]))
+        } else if let Some(replay) = self.replaying(node) {
+            replay
         } else if is_promoted_by_hand(self.player, node) {
             Situation::PromotingByHand(node)
         } else {
             Situation::Promoting(node)
         }
+    }
+
+    /// Returns the replay of a node that has been chosen, while it lasts.
+    pub(super) fn replaying(&self, node: MachineId) -> Option<Situation> {
+        self.world.machine(node).process()?.data_nodes().find(|data| data.is_replaying())?;
+        events_after(self.player, SimTime::ZERO).find_map(|record| match record.event {
+            Event::Note { machine, note: Note::Lag(LagNote::Replaying { writes, takes_us }), .. }
+                if machine == node =>
+            {
+                Some(Situation::Replaying { node, writes, takes_us })
+            }
+            _ => None,
+        })
     }
 
     /// Returns the node that was chosen as the master of a chain's shard.
@@ -151,6 +168,7 @@ pub(super) fn phase_of(situation: &Situation) -> Option<WaitPhase> {
     Some(match situation {
         Situation::Campaign(_) => WaitPhase::Election,
         Situation::Fencing(_) => WaitPhase::Fencing,
+        Situation::Replaying { .. } => WaitPhase::Replay,
         Situation::Promoting(_) | Situation::PromotingByHand(_) => WaitPhase::Promotion,
         Situation::Resuming(_) => WaitPhase::FirstWrite,
         _ => return None,

@@ -37,6 +37,15 @@ pub enum Situation {
     Campaign(Vec<MachineId>),
     /// This node was chosen, and waits until the old master can't write.
     Fencing(MachineId),
+    /// This node was chosen, and first applies the writes that it had only received.
+    Replaying {
+        /// The node.
+        node: MachineId,
+        /// The writes that were left when it began.
+        writes: u32,
+        /// How long they take in all.
+        takes_us: Micros,
+    },
     /// This node was chosen, and is being promoted.
     Promoting(MachineId),
     /// The operator has ordered this node's promotion, without an election.

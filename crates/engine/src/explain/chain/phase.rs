@@ -48,6 +48,8 @@ impl Chain {
             // A Sentinel announces the new master only after it has seen the promotion.
             Timeout::Promotion if layout.sentinels.contains(&machine) && is_promoted() => WaitPhase::Redirection,
             Timeout::Promotion => WaitPhase::Promotion,
+            Timeout::Replay => WaitPhase::Replay,
+            Timeout::Apply => WaitPhase::Apply,
             Timeout::Handover if layout.fronts().contains(&machine) => WaitPhase::ClientTimeout,
             Timeout::Handover => WaitPhase::Handover,
             Timeout::Replication | Timeout::Recording => WaitPhase::Replica,
@@ -63,6 +65,9 @@ impl Chain {
     fn phase_without_timer(&self, world: &World<Ha>) -> WaitPhase {
         if self.has_rule(|rule| rule == Rule::BadData) {
             return WaitPhase::Restore;
+        }
+        if self.has_rule(|rule| matches!(rule, Rule::ApplyPaused | Rule::SlowApply)) {
+            return WaitPhase::Apply;
         }
         self.missing_tier(world).or_else(|| self.missing_answer(world)).unwrap_or_else(|| self.missing_successor(world))
     }
@@ -89,8 +94,10 @@ impl Chain {
         let is_cut = self.ends.iter().any(|end| matches!(end, End::Fault(_, Defect::Cut(_) | Defect::Delayed(_))));
         let needs_copies = self.needs.first().is_some_and(|need| need.goal == Goal::Copy);
         // A master whose standbys are only down needs one of them, whether or not they vote.
-        let needs_only_standby =
-            needs_copies && !is_cut && !self.has_rule(|_| true) && world.config().ensemble().is_none();
+        let needs_only_standby = needs_copies
+            && !is_cut
+            && !self.has_rule(|rule| rule != Rule::NeedsReinit)
+            && world.config().ensemble().is_none();
         if !self.needs.is_empty() && !needs_only_standby && lacks_majority(world) {
             Some(WaitPhase::NoMajority)
         } else if is_cut && !(needs_copies && self.reaches(master)) {

@@ -51,7 +51,7 @@ impl Branch {
             (Progress::Served, _) => 0,
             (Progress::Stuck, _) => 6,
             (_, Some(Timeout::HealthCheck | Timeout::Dns | Timeout::Request)) => 1,
-            (_, Some(Timeout::Promotion)) => 2,
+            (_, Some(Timeout::Replay | Timeout::Promotion)) => 2,
             (_, Some(Timeout::Fencing)) => 3,
             _ if timeout == Some(&Timeout::Election)
                 || self.needs.iter().any(|need| matches!(need.goal, Goal::Vote(..))) =>

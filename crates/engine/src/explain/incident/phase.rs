@@ -31,6 +31,10 @@ pub enum WaitPhase {
     Fencing,
     /// The nodes keep fencing each other.
     FenceLoop,
+    /// The new master applies the writes that it had only received.
+    Replay,
+    /// Writes wait until a standby has applied them.
+    Apply,
     /// The new master is starting its service.
     Promotion,
     /// Clients are still routed to the old master.

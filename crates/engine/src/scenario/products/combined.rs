@@ -5,6 +5,7 @@
 use serde_json::{Value, json};
 
 use super::fields::{Fields, POOL_BALANCER, get};
+use super::setting::collapsed;
 use super::values::Values;
 use super::{Product, Setting, balancers, patroni, redis};
 
@@ -81,6 +82,7 @@ pub(super) fn default_of(values: &Values<'_>, setting: &Setting) -> Option<Value
 pub(super) fn adjust(values: &mut Values<'_>, is_given: &dyn Fn(&str) -> bool) {
     if values.product.name == "patroni" {
         patroni::adjust_timeouts(values, is_given);
+        patroni::adjust_synchronous_mode(values);
     }
 }
 
@@ -89,6 +91,18 @@ pub(super) type Relative = Vec<(&'static str, Value)>;
 
 pub(super) fn number(part: &Value, pointer: &str) -> Option<u64> {
     part.pointer(pointer)?.as_u64()
+}
+
+/// Returns the field for the apply delays, which is empty if no node has one.
+pub(super) fn write_delays(values: &Values<'_>, name: &str) -> Option<(&'static str, Value)> {
+    let delays: Vec<Value> =
+        (0..values.nodes.unwrap_or(0)).map(|node| values.of_node(name, node)).collect::<Option<_>>()?;
+    Some(("apply.delays_us", if delays.iter().all(|delay| *delay == 0) { json!([]) } else { delays.into() }))
+}
+
+pub(super) fn read_delays(nodes: &Value) -> Option<Value> {
+    let delay = |node: u64| nodes["apply"]["delays_us"][node as usize].as_u64().unwrap_or(0).into();
+    Some(collapsed((0..=number(nodes, "/standbys")?).map(delay).collect()))
 }
 
 fn missed_heartbeats(nodes: &Value) -> Option<u64> {
@@ -191,6 +205,9 @@ fn read_mongodb(name: &str, timing: &Value) -> Option<Value> {
     (name == "replElectionTimeoutOffsetLimitFraction").then(|| fraction.into())
 }
 
+/// The sync interval that stands for `sync_binlog = 0`.
+const NEVER_SYNCED: u64 = 1_000_000_000;
+
 fn write_mysql(values: &Values<'_>) -> Option<Relative> {
     let (mode, fallback) = if values.flag("rpl_semi_sync_master_enabled")? {
         let standbys = values.number("rpl_semi_sync_master_wait_for_slave_count")?;
@@ -199,7 +216,17 @@ fn write_mysql(values: &Values<'_>) -> Option<Relative> {
     } else {
         (json!("async"), json!("strict"))
     };
-    Some(vec![("replication.mode", mode), ("replication.fallback", fallback)])
+    let sync_interval = match values.number("sync_binlog")? {
+        0 => NEVER_SYNCED,
+        1 => 0,
+        writes => writes,
+    };
+    Some(vec![
+        ("replication.mode", mode),
+        ("replication.fallback", fallback),
+        ("sync_interval_writes", sync_interval.into()),
+        write_delays(values, "SOURCE_DELAY")?,
+    ])
 }
 
 fn read_mysql(name: &str, nodes: &Value) -> Option<Value> {
@@ -209,6 +236,8 @@ fn read_mysql(name: &str, nodes: &Value) -> Option<Value> {
         "rpl_semi_sync_master_enabled" if nodes["replication"]["mode"] == "async" => Some(false.into()),
         "rpl_semi_sync_master_enabled" => standbys.and(timeout).map(|_| true.into()),
         "rpl_semi_sync_master_wait_for_slave_count" => standbys.map(Value::from),
+        "SOURCE_DELAY" => read_delays(nodes),
+        "sync_binlog" => Some((number(nodes, "/sync_interval_writes")?.max(1) % NEVER_SYNCED).into()),
         "rpl_semi_sync_master_timeout" => timeout.map(Value::from),
         _ => None,
     }

@@ -15,6 +15,10 @@ use super::super::ranges::range_of;
 use super::super::timings::{Status, text_or_pair};
 use super::{SettingProblem, is_same_name};
 
+const MEGABYTE: u64 = 1 << 20;
+/// The value of a size without a limit. Only a setting with this default accepts it.
+pub(super) const UNLIMITED: &str = "unlimited";
+
 /// A setting under the product's own name.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -84,6 +88,8 @@ pub enum Unit {
     Ticks,
     /// A size; a bare number is in bytes.
     Bytes,
+    /// A size; a bare number is in megabytes.
+    Megabytes,
     /// A number from 0 to 1.
     Fraction,
     /// `true` or `false`.
@@ -100,6 +106,8 @@ pub enum Unit {
     Nodes,
     /// Pairs of a time in seconds and a number of writes, or `""` for none.
     SavePoints,
+    /// Two sizes and a number of seconds, which may follow the class `replica`.
+    BufferLimit,
 }
 
 impl Unit {
@@ -217,6 +225,15 @@ impl Setting {
                     .then(|| numbers.into())
                     .ok_or_else(invalid)
             }
+            Unit::BufferLimit => {
+                let is_class = |word: &&str| ["replica", "slave"].iter().any(|class| word.eq_ignore_ascii_case(class));
+                let [hard, soft, seconds] = items(text).skip_while(is_class).collect::<Vec<_>>()[..] else {
+                    return Err(invalid());
+                };
+                let seconds: u64 = seconds.parse().ok().filter(|seconds| *seconds <= 86_400).ok_or_else(invalid)?;
+                Ok(vec![self.number(hard)?, self.number(soft)?, seconds].into())
+            }
+            _ if self.default == UNLIMITED && text.trim() == UNLIMITED => Ok(UNLIMITED.into()),
             // nginx's rate stays a text if it isn't a whole number per second.
             Unit::Count if let Some(digits) = text.trim().strip_suffix("r/m").filter(|_| self.name == "limit_req") => {
                 let per_minute = self.number(digits)?;
@@ -236,9 +253,10 @@ impl Setting {
         let number = match (&self.unit, self.unit.time()) {
             (_, Some((_, unit_us))) => Stored::Microseconds.read(text, Bare::Steps(unit_us)),
             (Unit::Fraction, _) => Stored::Parts(6).read(text, Bare::Steps(1_000_000)),
-            (Unit::Bytes, _) => {
+            (Unit::Bytes | Unit::Megabytes | Unit::BufferLimit, _) => {
                 let (digits, factor) = split_size(text);
-                Stored::Count.read(digits, Bare::Steps(factor))
+                let bare = if self.unit == Unit::Megabytes { MEGABYTE } else { 1 };
+                Stored::Count.read(digits, Bare::Steps(factor.unwrap_or(bare)))
             }
             _ => Stored::Count.read(text, Bare::Steps(1)),
         };
@@ -255,6 +273,10 @@ impl Setting {
             (_, Some(us), Some((symbol, unit_us))) if us.is_multiple_of(unit_us) => format!("{}{symbol}", us / unit_us),
             (_, Some(us), Some(_)) => time_text(us),
             (_, Some(ppm), _) if self.unit == Unit::Fraction => time_text(ppm).trim_end_matches('s').to_owned(),
+            (_, Some(bytes), _) if self.unit == Unit::Megabytes && bytes.is_multiple_of(MEGABYTE) => {
+                format!("{}MB", bytes / MEGABYTE)
+            }
+            (_, Some(bytes), _) if self.unit == Unit::Megabytes => format!("{}kB", bytes.div_ceil(1_024)),
             (Value::String(choice), ..) => choice.clone(),
             (Value::Array(items), ..) if self.per_node => {
                 format!("[{}]", items.iter().map(|item| self.format(item)).collect::<Vec<_>>().join(", "))
@@ -324,14 +346,14 @@ pub(super) fn flag(text: &str) -> Option<bool> {
     }
 }
 
-/// Splits a size such as `16MB` into its number and the bytes per unit. As in PostgreSQL, a kB is 1024 bytes.
-fn split_size(text: &str) -> (&str, u64) {
+/// Splits a size such as `16MB` into its number and the bytes per unit, if it has one. As in PostgreSQL, a kB is 1024 bytes.
+fn split_size(text: &str) -> (&str, Option<u64>) {
     let digits = text.trim().trim_end_matches(|ch: char| ch.is_ascii_alphabetic());
     match text.trim()[digits.len()..].to_ascii_lowercase().as_str() {
-        "b" | "bytes" => (digits, 1),
-        "k" | "kb" | "kib" => (digits, 1 << 10),
-        "m" | "mb" | "mib" => (digits, 1 << 20),
-        "g" | "gb" | "gib" => (digits, 1 << 30),
-        _ => (text, 1),
+        "b" | "bytes" => (digits, Some(1)),
+        "k" | "kb" | "kib" => (digits, Some(1 << 10)),
+        "m" | "mb" | "mib" => (digits, Some(1 << 20)),
+        "g" | "gb" | "gib" => (digits, Some(1 << 30)),
+        _ => (text, None),
     }
 }

@@ -179,6 +179,9 @@ fn check_sentinels(options: &MasterStandby, sentinels: &Sentinels, rules: &mut C
         let (field, other) = (at("decision.sentinels.min_replicas.to_write"), at("standbys"));
         rules.refuse(Rule::EnoughStandbys { standbys }, Actual::literal(min.to_write), &[&field, &other]);
     }
+    if options.apply.takes_time() {
+        rules.refuse(Rule::RedisAppliesAtOnce, Actual::json(&to_value(&options.apply)), &[&at("apply"), &decision]);
+    }
     check_external_decider(options, Rule::SentinelsDoNotFence, &decision, rules);
 }
 
@@ -204,6 +207,10 @@ fn check_external_decider(options: &MasterStandby, no_fencing: Rule, decision: &
     if options.backup.is_some() {
         rules.refuse(Rule::ManagerHasNoBackup, Actual::Backups, &[&at("backup"), decision]);
     }
+    if options.sync_interval_writes > 1 {
+        let found = Actual::literal(options.sync_interval_writes);
+        rules.refuse(Rule::SyncsEachWrite, found, &[&at("sync_interval_writes"), decision]);
+    }
     if options.fencing.stonith.is_some() {
         rules.refuse(no_fencing, Actual::literal("stonith"), &[&at("fencing.stonith"), decision]);
     }
@@ -214,7 +221,15 @@ fn check_external_decider(options: &MasterStandby, no_fencing: Rule, decision: &
 
 /// Rejects options that conflict with shared storage.
 fn check_shared_storage(options: &MasterStandby, rules: &mut Checker<'_>) {
-    let mode = at("replication.mode");
+    let (mode, given) = (at("replication.mode"), to_value(options));
+    let of_log = [
+        ("apply", options.apply.takes_time()),
+        ("log_writes", options.log_writes.is_some()),
+        ("sync_interval_writes", options.sync_interval_writes > 1),
+    ];
+    for (name, _) in of_log.into_iter().filter(|(_, is_set)| *is_set) {
+        rules.refuse(Rule::SharedHasNoLog, Actual::json(&given[name]), &[&at(name), &mode]);
+    }
     if options.standby.serves_reads {
         rules.refuse(Rule::SharedIsReadByTheMaster, Actual::literal("true"), &[&at("standby.serves_reads"), &mode]);
     }

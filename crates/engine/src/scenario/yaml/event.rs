@@ -63,6 +63,10 @@ const SYNONYMS: &[Verb] = &[
     ("drop", "drop_message", None),
     ("bootstrap", "promote", None),
     ("rejoin", "join", None),
+    ("pause_replay", "pause_apply", None),
+    ("resume_replay", "resume_apply", None),
+    ("large_transaction", "large_write", None),
+    ("resync", "reinit", None),
     ("switch_over", "switchover", None),
     // `phrases` checks the form of these.
     ("failover", "switchover", None),
@@ -75,7 +79,7 @@ const SYNONYMS: &[Verb] = &[
 const ISOLATE: &str = "isolate";
 
 /// The fields whose value follows the machines.
-pub(super) const AMOUNTS: [&str; 5] = ["permille", "ppm", "ppb", "by_us", "latency_us"];
+pub(super) const AMOUNTS: [&str; 6] = ["permille", "ppm", "ppb", "by_us", "latency_us", "apply_us"];
 /// The optional fields, which are written with their name: `jitter 100ms`.
 pub(super) const OPTIONS: [&str; 2] = ["jitter_us", "position"];
 /// The fields that count from 0 in JSON, and from 1 here, as on the page.
@@ -420,7 +424,7 @@ impl Line<'_> {
                 "permille" => "5x".to_owned(),
                 "apps" => "app to 4".to_owned(),
                 "ppm" | "ppb" => "10%".to_owned(),
-                "by_us" | "latency_us" => "2s".to_owned(),
+                "by_us" | "latency_us" | "apply_us" => "2s".to_owned(),
                 _ if INDEXES.contains(field) => "1".to_owned(),
                 _ => return None,
             })

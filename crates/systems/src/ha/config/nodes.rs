@@ -4,6 +4,7 @@
 use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
+use super::Apply;
 use crate::ha::limits;
 use crate::ha::manager::ManagerLease;
 use crate::ha::message::{Message, OpKind};
@@ -36,6 +37,17 @@ pub struct MasterStandby {
     pub min_replicas: Option<MinReplicas>,
     /// Whether the standbys are hot, warm or cold, and whether they serve reads.
     pub standby: Standby,
+    /// How standbys apply the writes that they have received.
+    #[serde(skip_serializing_if = "is_off")]
+    pub apply: Apply,
+    /// How many of its latest writes the master keeps in its log. A standby that has missed more needs a full resync. With
+    /// `null`, no size is set.
+    #[serde(skip_serializing_if = "is_off")]
+    pub log_writes: Option<u32>,
+    /// A node syncs its log after this many writes, or after 30 s (MySQL: `sync_binlog`). A machine failure loses the rest.
+    /// With 0 or 1, it syncs every write.
+    #[serde(skip_serializing_if = "is_off")]
+    pub sync_interval_writes: u32,
     /// How a failed master is detected.
     pub detection: Detection,
     /// Who decides which standby is promoted when the master fails.
@@ -46,7 +58,7 @@ pub struct MasterStandby {
     pub monitor: Option<Monitor>,
     /// How the old master is prevented from writing.
     pub fencing: Fencing,
-    /// Time to replay the log before a promoted node starts serving.
+    /// How long a promoted node takes to start serving, once it has applied all writes that it has.
     pub recovery_us: Micros,
     /// How long a full resync from the master takes (`pg_basebackup`, MySQL's clone). A node needs one if its disk was
     /// wiped or its log has diverged. During the resync, the node can't be promoted, and writes don't wait for it.
@@ -78,6 +90,9 @@ impl Default for MasterStandby {
             replication: Replication::default(),
             min_replicas: None,
             standby: Standby::default(),
+            apply: Apply::default(),
+            log_writes: None,
+            sync_interval_writes: 0,
             detection: Detection::default(),
             decision: Decision::Majority,
             monitor: None,
@@ -134,6 +149,9 @@ impl HasOptions for MasterStandby {
         part::<Replication>("replication"),
         part::<MinReplicas>("min_replicas"),
         part::<Standby>("standby"),
+        part::<Apply>("apply"),
+        count("log_writes", 0, 1_000_000_000).or_none(100),
+        count("sync_interval_writes", 0, 1_000_000_000),
         part::<Detection>("detection"),
         part::<Decision>("decision"),
         part::<Monitor>("monitor"),
@@ -156,7 +174,7 @@ impl HasOptions for MasterStandby {
 pub struct Replication {
     /// Which nodes must have a write before the master acknowledges it.
     pub mode: ReplicationMode,
-    /// Whether a node confirms a write as soon as it is in memory, or only once it is on disk.
+    /// Whether a node confirms a write once it has received it, synced it to its disk, or also applied it.
     pub durability: Durability,
     /// What the master does when too few standbys confirm a write.
     pub fallback: Fallback,
@@ -300,10 +318,15 @@ pub struct Monitor {
     /// Makes a failover wait until the standbys confirm the master's failure. They do so when their connection to it is
     /// closed, or has been silent for this long (MySQL: `slave_net_timeout`). With 0, no confirmation is needed.
     pub replica_timeout_us: Micros,
+    /// With orchestrator: whether a promotion waits until the new master has applied all that it has received
+    /// (`DelayMasterPromotionIfSQLThreadNotUpToDate`). Otherwise it discards what is left. MHA always waits.
+    #[serde(skip_serializing_if = "is_off")]
+    pub waits_for_replay: bool,
 }
 
 impl HasOptions for Monitor {
-    const OPTIONS: &'static [Field] = &[seconds("cooldown_us", 0, 7 * DAY), seconds("replica_timeout_us", 0, HOUR)];
+    const OPTIONS: &'static [Field] =
+        &[seconds("cooldown_us", 0, 7 * DAY), seconds("replica_timeout_us", 0, HOUR), flag("waits_for_replay")];
 }
 
 /// How the old master is prevented from writing. The methods can be combined.
@@ -359,6 +382,8 @@ pub enum Durability {
     Received,
     /// A write counts once it has been synced to the node's disk.
     Synced,
+    /// A write counts once it is on the node's disk, and the node has applied it, so that its reads see it.
+    Applied,
 }
 
 /// What a master does when too few standbys answer.

@@ -20,6 +20,8 @@ pub struct Durable {
     pub provisioned: bool,
     /// The data.
     pub log: Log,
+    /// The last log index that a standby has applied, unless it applies each entry at once.
+    pub applied: Option<u32>,
     /// Whether the data is unusable until a full resync from the master.
     pub outdated: bool,
     /// The newest epoch in which the node voted or followed a master.
@@ -75,6 +77,8 @@ pub enum Write {
     },
     /// Replaces the log with a snapshot.
     Replace(Rc<Snapshot>),
+    /// Sets [`Durable::applied`].
+    Applied(Option<u32>),
     /// Records a promise not to follow older epochs, and the vote in this one.
     Promise {
         /// The epoch.
@@ -145,6 +149,7 @@ impl Durable {
                 self.log = Log::from_snapshot((*snapshot).clone());
                 self.flushed = self.flushed.map(|_| snapshot.pos.index);
             }
+            Write::Applied(applied) => self.applied = applied,
             Write::Flush => self.flushed = Some(self.log.last_index()),
             Write::Promise { epoch, voted_for } => {
                 self.epoch = epoch;

@@ -130,6 +130,17 @@ impl Log {
         index.saturating_sub(self.base.probes + probes)
     }
 
+    /// Returns the uncompacted entries after `index`, oldest first.
+    pub fn entries_after(&self, index: u32) -> impl Iterator<Item = &Entry> {
+        (index.max(self.base_index()) + 1..=self.last_index()).filter_map(|index| self.get(index))
+    }
+
+    /// Returns the number of writes after `index`, without probes. Every compacted entry counts as a write.
+    pub fn writes_after(&self, index: u32) -> u32 {
+        self.base_index().saturating_sub(index)
+            + self.entries_after(index).filter(|entry| entry.is_write()).count() as u32
+    }
+
     /// Returns the newest version of `key` among the entries up to `index`.
     pub fn version(&self, key: u8, index: u32) -> Pos {
         let writes_key = |entry: &Entry| entry.request.is_some() && entry.op.key == key;
@@ -168,7 +179,7 @@ mod tests {
 
     fn write(epoch: u32, key: u8) -> Entry {
         let op = Op { kind: OpKind::Write, key };
-        Entry { epoch, request: Some(RequestId::default()), op }
+        Entry::new(epoch, Some(RequestId::default()), op)
     }
 
     #[test]

@@ -155,8 +155,8 @@ impl Storage {
         let reply = Message::AppendReply { epoch, received: upto, synced: upto.min(self.synced) };
         match self.config.nodes.replication.durability {
             Durability::Received => out.stream(from, reply),
-            Durability::Synced if self.full => {} // the writer will retry
-            Durability::Synced => {
+            Durability::Synced | Durability::Applied if self.full => {} // the writer will retry
+            Durability::Synced | Durability::Applied => {
                 let reply = Message::AppendReply { epoch, received: upto, synced: upto };
                 if let Some(AfterSync::Stream(to, message)) = self.pending.after_last(AfterSync::Stream(from, reply)) {
                     out.stream(to, message);

@@ -208,7 +208,7 @@ impl Config {
     /// Whether the writes that a degraded master acknowledges survive everything but the loss of its disk: they are on that disk,
     /// and no node without them can be promoted.
     pub fn keeps_degraded_writes(&self) -> bool {
-        self.promotes_only_in_sync() && self.nodes.replication.durability == Durability::Synced
+        self.promotes_only_in_sync() && self.nodes.replication.durability != Durability::Received
     }
 }
 

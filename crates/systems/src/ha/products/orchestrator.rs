@@ -1,9 +1,13 @@
 //! orchestrator needs no majority: it recovers `DeadMasterAndSomeReplicas` like `DeadMaster` (`topology_recovery.go`).
 //!
 //! It isn't a machine of its own here, so the proxy's health checks stand in for its view of which nodes are reachable.
+//!
+//! It promotes the replica that has applied the most, and then resets that one's relay log (`instance_topology.go`:
+//! `sortedReplicasDataCenterHint`; `topology_recovery.go`: `checkAndRecoverDeadMaster`).
+//!
 //! [`mysql`](super::mysql) has the rules that it shares with MHA.
 
-use ha_lab_sim::{LocalTime, MachineId, Outbox};
+use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
 
 use super::mysql::topology::is_replaced;
 use crate::ha::config::{Config, Router};
@@ -13,6 +17,9 @@ use crate::ha::parts::durable::Durable;
 use crate::ha::product::ProductKind;
 use crate::ha::system::Ha;
 use crate::ha::wait::{Goal, Wait};
+
+/// `InstanceBulkOperationsWaitTimeoutSeconds`: how long the replicas may apply their relay logs before they are compared.
+const APPLY_WAIT_US: Micros = 10_000_000;
 
 /// The nodes that orchestrator reaches if they aren't a majority, as a bit set, and when that report expires.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -73,4 +80,20 @@ pub(crate) fn wait_for_report(server: &DataNode) -> Wait {
     let report = Wait::answers(1, layout.proxies.iter().copied(), Goal::Promote(server.me));
     let are_few = Wait::answers(layout.majority() - 1, server.other_voters(), Goal::Reply).fails();
     Wait::each([are_few, report]).possible_if(is_awaited)
+}
+
+/// Fixes the position that counts in this failover: what the replica has applied after orchestrator's wait. It waits neither for
+/// a delayed replica, nor for the only one.
+pub(crate) fn limit_replay(server: &mut DataNode, now: LocalTime) {
+    if server.config.runs(ProductKind::Orchestrator) && server.applied_index() < server.log.last_index() {
+        let is_awaited = server.config.layout.data.len() > 2 && server.config.nodes.apply.delay_us(server.index) == 0;
+        let until = now.after(APPLY_WAIT_US);
+        let steps = server.apply_forecast(now).take_while(|(at, _)| is_awaited && *at <= until);
+        server.applier.cutoff = Some(steps.last().map_or(server.applied_index(), |(_, applied)| applied));
+    }
+}
+
+/// Whether a promotion discards what the replica hasn't applied after that wait.
+pub(crate) fn promotion_discards_unapplied(server: &DataNode) -> bool {
+    !server.config.monitor().is_some_and(|monitor| monitor.waits_for_replay)
 }

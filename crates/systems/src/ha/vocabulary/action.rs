@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use crate::ha::kubernetes::Release;
 use crate::ha::limits;
 use crate::ha::message::{Command, Timer};
-use crate::ha::options::{DAY, Field, SECOND, Unit, fields, length, ms, number, seconds, up_to};
+use crate::ha::options::{DAY, Field, MS, SECOND, Unit, fields, length, ms, number, seconds, up_to};
 use crate::ha::system::Ha;
 pub use crate::ha::vocabulary::setting::{Setting, SettingValue};
 pub use crate::ha::vocabulary::target::Target;
@@ -413,6 +413,27 @@ pub enum Action {
     },
     /// Ends the partition. Unlike with `heal`, links that were cut stay cut.
     EndPartition,
+    /// A standby stops applying the log, and keeps receiving it (`pg_wal_replay_pause()`, `STOP REPLICA SQL_THREAD`). A
+    /// restart or a promotion ends the pause.
+    PauseApply {
+        /// The target standby.
+        on: Target,
+    },
+    /// A standby that was paused applies the log again.
+    ResumeApply {
+        /// The target standby.
+        on: Target,
+    },
+    /// The master commits one large transaction. Each standby applies it, and later writes become visible only after it.
+    LargeWrite {
+        /// How long each standby takes to apply it.
+        apply_us: u64,
+    },
+    /// The operator replaces a standby's data with a full copy from the master (`patronictl reinit`).
+    Reinit {
+        /// The target standby.
+        on: Target,
+    },
 }
 
 /// The maximum number of zones.
@@ -429,6 +450,7 @@ pub const AMOUNTS: &[Field] = &[
     fields("slow_disk", &[number("permille", 1, 1_000_000, Unit::Times)]),
     fields("loss", &[number("ppm", 0, 1_000_000, Unit::Ppm)]),
     fields("delay", &[ms("latency_us", 0, 60 * SECOND), ms("jitter_us", 0, 60 * SECOND)]),
+    fields("large_write", &[seconds("apply_us", MS, DAY)]),
     fields("zone_down", &[up_to("zone", 0, ZONES - 1)]),
     fields("zone_up", &[up_to("zone", 0, ZONES - 1)]),
     fields("cut_zones", &[up_to("between[]", 0, ZONES - 1)]),
@@ -639,6 +661,12 @@ impl Action {
                 adjustable(inject(Command::NoSpace(true)), Self::ManagerFull { full: false }, Manager)
             }
             Self::ManagerFull { full: false } => repair(inject(Command::NoSpace(false)), Manager),
+            Self::PauseApply { on } => one_shot(inject(Command::PauseApply), Self::ResumeApply { on: *on }, Node(on)),
+            Self::ResumeApply { on } => repair(inject(Command::ResumeApply), Node(on)),
+            // The master is only known at run time.
+            Self::LargeWrite { apply_us } => {
+                one_shot(inject(Command::LargeWrite(apply_us.div_ceil(1_000) as u32)), None, Nodes)
+            }
             Self::PoisonWrite => one_shot(inject(Command::SendPoison), None, Client),
             Self::RestoreBackup { on } => repair(inject(Command::Restore), Node(on)),
             Self::Load { permille } => {
@@ -659,6 +687,7 @@ impl Action {
             | Self::Ready { on }
             | Self::Join { on }
             | Self::DeletePod { on }
+            | Self::Reinit { on }
             | Self::AddNodeBeside { on } => operator_command(None, Node(on)),
             Self::Write { from, on, .. } | Self::Read { from, on } => {
                 operator_command(None, TargetsMut::Request(from, on))
@@ -820,11 +849,15 @@ impl Action {
             (Group::Service, vec![Self::BadCanary { on: node }]),
             (Group::Service, vec![Self::RollBack]),
             (Group::Service, vec![Self::PoisonWrite]),
+            (Group::Service, [20_000_000, 5_000_000, 120_000_000].map(|apply_us| Self::LargeWrite { apply_us }).into()),
+            (Group::Service, vec![Self::PauseApply { on: node }]),
+            (Group::Service, vec![Self::ResumeApply { on: node }]),
             (Group::Service, [2_000, 10_000, 100_000, 500, 0, USUAL].map(|permille| Self::Load { permille }).into()),
             (Group::Service, [true, false].map(|full| Self::ManagerFull { full }).into()),
             (Group::Service, vec![Self::Write { value: String::new(), from: None, on: None, delayed: false }]),
             (Group::Service, vec![Self::Read { from: None, on: None }]),
             (Group::Orders, vec![Self::RestoreBackup { on: node }]),
+            (Group::Orders, vec![Self::Reinit { on: node }]),
             (Group::Orders, vec![Self::Promote { on: node }]),
             (Group::Orders, vec![Self::Switchover { to: successor }]),
             (Group::Orders, vec![Self::DatabaseRestart { on: node }]),

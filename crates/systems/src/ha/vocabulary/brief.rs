@@ -194,6 +194,7 @@ impl MessageBrief<Brief> for Message {
             }
             Self::AppendReply { epoch, received, synced } => summary(Kind::AppendReply, *epoch, *received, *synced),
             Self::AppendRefused { epoch, last, .. } => summary(Kind::AppendRefused, *epoch, last.index, last.epoch),
+            Self::LogRemoved { epoch, .. } => summary(Kind::AppendRefused, *epoch, 0, 0),
             Self::Mount { epoch } => summary(Kind::Mount, *epoch, 0, 0),
             Self::Mounted { epoch, log } => summary(Kind::Mounted, *epoch, log.last_index(), log.last().epoch),
             Self::Copy { epoch, snapshot, .. } => summary(Kind::Copy, *epoch, snapshot.pos.index, snapshot.pos.epoch),

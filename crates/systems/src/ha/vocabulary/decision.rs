@@ -140,6 +140,12 @@ pub enum Decision {
     OutwaitsLease,
     /// A cold standby has started its service.
     StartsUp,
+    /// The new master has applied the writes that it had received.
+    Replays,
+    /// The new master discards writes that it has received, but not applied.
+    DiscardsUnapplied {
+        writes: u32,
+    },
 
     Loses {
         epoch: u32,
@@ -272,7 +278,9 @@ impl Decision {
             | D::HasPriority
             | D::Fences
             | D::OutwaitsLease
-            | D::StartsUp => Role::Wins,
+            | D::StartsUp
+            | D::Replays
+            | D::DiscardsUnapplied { .. } => Role::Wins,
             D::Loses { .. } | D::Yields | D::Aborts(_) => Role::Loses,
             D::Holds(_)
             | D::Lags { .. }

@@ -1,6 +1,6 @@
 //! Types shared by all systems: requests and answers, log entries and positions, and the in-sync set.
 
-use ha_lab_sim::{Domain, MachineId, Rng};
+use ha_lab_sim::{Domain, LocalTime, MachineId, Micros, Rng};
 use serde::Serialize;
 
 use crate::ha::limits::KEYS;
@@ -65,13 +65,44 @@ pub enum OpKind {
 pub struct Entry {
     /// The epoch of the master that wrote the entry.
     pub epoch: u32,
-    /// The request that the entry carries out. `None` for the no-op with which a master opens its epoch.
+    /// The request that the entry carries out. `None` for a large write, and for the no-op with which a master opens its
+    /// epoch.
     pub request: Option<RequestId>,
     /// The operation.
     pub op: Op,
+    /// The master's clock when it wrote the entry, in milliseconds. It wraps around.
+    written_ms: u32,
+    /// For a large write, which has no request: how long a standby takes to apply it, in milliseconds. Otherwise 0.
+    pub large_ms: u32,
 }
 
 impl Entry {
+    /// Creates an entry without a time.
+    pub const fn new(epoch: u32, request: Option<RequestId>, op: Op) -> Self {
+        Self { epoch, request, op, written_ms: 0, large_ms: 0 }
+    }
+
+    /// Returns the entry with the time at which the master writes it. Rounding up keeps a delay from ending early.
+    pub(in crate::ha) fn written_at(self, now: LocalTime) -> Self {
+        Self { written_ms: now.us().div_ceil(1_000) as u32, ..self }
+    }
+
+    /// Returns how long ago the entry was written, which is negative if the master's clock is ahead of this one.
+    pub(in crate::ha) fn age_us(&self, now: LocalTime) -> i64 {
+        let whole_ms = ((now.us() / 1_000) as u32).wrapping_sub(self.written_ms).cast_signed();
+        i64::from(whole_ms) * 1_000 + (now.us() % 1_000).cast_signed()
+    }
+
+    /// Returns how much longer it takes until the entry is `delay_us` old.
+    pub(in crate::ha) fn until_age_us(&self, now: LocalTime, delay_us: Micros) -> Micros {
+        delay_us.saturating_add_signed(-self.age_us(now))
+    }
+
+    /// Whether the entry is a user's write or a large write, and not a probe or a no-op.
+    pub fn is_write(&self) -> bool {
+        self.large_ms > 0 || self.request.is_some_and(|id| !id.is_probe)
+    }
+
     pub(in crate::ha) fn is_probe(&self) -> bool {
         self.request.is_some_and(|id| id.is_probe)
     }

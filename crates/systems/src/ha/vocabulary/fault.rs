@@ -2,9 +2,10 @@
 
 use ha_lab_sim::Fault;
 
-use crate::ha::Ha;
 use crate::ha::action::{ANY, Action};
 use crate::ha::message::Command;
+use crate::ha::shape::Decider;
+use crate::ha::{Config, Ha};
 
 /// The properties of a fault. Most faults have none of them.
 #[derive(Clone, Copy, Debug, Default)]
@@ -40,6 +41,16 @@ impl FaultDescriptor {
 }
 
 impl Action {
+    /// Whether a system has the standbys that the action needs, if it is about their lag.
+    #[doc(hidden)]
+    pub fn suits(&self, config: &Config) -> bool {
+        match self {
+            Self::PauseApply { .. } | Self::ResumeApply { .. } | Self::LargeWrite { .. } => config.has_appliers(),
+            Self::Reinit { .. } => config.has_appliers() || config.shape().decider == Decider::Sentinels,
+            _ => true,
+        }
+    }
+
     /// Describes the fault that the action injects.
     #[doc(hidden)]
     pub fn descriptor(&self) -> FaultDescriptor {

@@ -90,7 +90,7 @@ impl Action {
 
 /// Whether a fault is over as soon as it is injected, and leaves nothing to repair.
 pub fn is_momentary(fault: &Fault<Ha>) -> bool {
-    matches!(fault, Fault::DropMessage { .. } | Fault::Command(_, Command::FireTimer(_)))
+    matches!(fault, Fault::DropMessage { .. } | Fault::Command(_, Command::FireTimer(_) | Command::LargeWrite(_)))
 }
 
 /// Returns what ends a fault on the same machines. Two faults with the same remedy count as one problem, and the later

@@ -113,6 +113,15 @@ pub enum Message {
         last: Pos,
         /// The standby's log is compacted up to this index, and can only be replaced as a whole up to there.
         base: u32,
+        /// Whether the master's log must still have what the standby has missed. It needn't after a full resync.
+        needs_log: bool,
+    },
+    /// The master can't continue from a standby's position, because it has removed that part of its log.
+    LogRemoved {
+        /// The master's epoch.
+        epoch: u32,
+        /// The number of writes that the standby has missed.
+        missed: u32,
     },
     /// Entries for the standby's log.
     Append {
@@ -326,7 +335,7 @@ pub enum Timer {
     Lease,
     /// The old master's lease has definitely expired.
     LeaseWait,
-    /// The log is replayed and the service started.
+    /// A stage of a promotion ends.
     Recovery,
     /// The delay before a fencing request or its retry.
     Fence,
@@ -407,6 +416,8 @@ pub enum Timer {
     WalReceiver,
     /// A timer of MySQL Group Replication.
     Group(crate::ha::group_replication::Timer),
+    /// A standby has applied a write, or may begin the next.
+    Apply,
 }
 
 /// An operator command, or a fault injected inside a process.
@@ -482,6 +493,14 @@ pub enum Command {
     Kubernetes(crate::ha::kubernetes::Command),
     /// The agent stops its database, and starts it again.
     DatabaseRestart,
+    /// A standby stops applying the log, and keeps receiving it.
+    PauseApply,
+    /// A standby applies the log again.
+    ResumeApply,
+    /// The master commits a write that takes each standby this many milliseconds to apply.
+    LargeWrite(u32),
+    /// A standby replaces its data with a full copy from the master.
+    Reinit,
 }
 
 impl StableHash for Timer {
@@ -534,6 +553,7 @@ impl StableHash for Timer {
             Self::Script => (81, 0),
             Self::Persist => (82, 0),
             Self::Group(timer) => (83, timer as u64),
+            Self::Apply => (84, 0),
             Self::Kubernetes(timer) => (90, timer.code()),
         };
         sink(tag << 32 | detail);
@@ -560,6 +580,10 @@ impl StableHash for Command {
             Self::Stop => (27, 0),
             Self::DatabaseCrash => (30, 0),
             Self::DatabaseRestart => (31, 0),
+            Self::PauseApply => (32, 0),
+            Self::ResumeApply => (33, 0),
+            Self::LargeWrite(apply_ms) => (34, apply_ms.into()),
+            Self::Reinit => (35, 0),
             Self::FireTimer(timer) => {
                 sink(50 << 32);
                 return timer.words(sink);

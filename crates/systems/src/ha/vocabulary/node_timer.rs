@@ -24,10 +24,11 @@ pub enum NodeTimer {
     Restore,
     DiskRetry,
     DelayedWrite,
+    Apply,
 }
 
 impl NodeTimer {
-    const ALL: [(Timer, Self); 14] = [
+    const ALL: [(Timer, Self); 15] = [
         (Timer::Heartbeat, Self::Heartbeat),
         (Timer::Silence, Self::Silence),
         (Timer::Canvass, Self::Canvass),
@@ -42,6 +43,7 @@ impl NodeTimer {
         (Timer::Restore, Self::Restore),
         (Timer::DiskRetry, Self::DiskRetry),
         (Timer::DelayedWrite, Self::DelayedWrite),
+        (Timer::Apply, Self::Apply),
     ];
 
     /// Converts a data node's plain timer.

@@ -10,6 +10,7 @@ use serde::Serialize;
 use crate::ha::limits::Limit;
 use crate::ha::manager::{raft, registry, zab};
 use crate::ha::message::{InSync, OpKind, Pos, Refusal, RequestId};
+pub use crate::ha::vocabulary::lag_note::LagNote;
 use crate::ha::{group_replication, sentinel, service};
 
 /// How a request ended for its client.
@@ -291,7 +292,7 @@ pub enum Note {
         by: FencedBy,
     },
 
-    /// The node starts the service and replays its log.
+    /// The node starts the service.
     Promoting {
         /// The new epoch.
         epoch: u32,
@@ -567,6 +568,8 @@ pub enum Note {
     Script(crate::ha::script::Note),
     /// A change of the view in MySQL Group Replication.
     Group(group_replication::Note),
+    /// An event of a standby that is behind.
+    Lag(LagNote),
 }
 
 impl Note {
@@ -579,6 +582,7 @@ impl Note {
             | Self::Produced { .. }
             | Self::Logged { .. }
             | Self::Tries { .. }
+            | Self::Lag(LagNote::Applied { .. })
             | Self::LimitReached(_) => false,
             crate::own_note!() => self.own().is_key(),
             _ => true,
@@ -712,6 +716,7 @@ impl StableHash for Note {
             Self::Produced { key, version, .. } => {
                 (121, key.into(), version.map_or(0, |pos| pair(pos.epoch, pos.index.into())))
             }
+            Self::Lag(note) => (126, note.words().0, note.words().1),
             Self::Script(note) => (124, note.words().0, note.words().1),
             Self::Logged { id, pos } => (122, request(id), at(pos)),
             Self::Agent(AgentNote::Exited) => (125, 1, 0),

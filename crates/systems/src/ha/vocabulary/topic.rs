@@ -149,6 +149,7 @@ impl Message {
             | Self::WhoHas
             | Self::DnsUpdate { .. }
             | Self::Follow { .. }
+            | Self::LogRemoved { .. }
             | Self::Mount { .. }
             | Self::Mounted { .. }
             | Self::SetInSync { .. }

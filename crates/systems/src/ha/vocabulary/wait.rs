@@ -178,6 +178,10 @@ pub enum Timeout {
     Operator,
     /// A fencing device's work, or the old master's lease.
     Fencing,
+    /// The writes that a promoted standby applies before it serves.
+    Replay,
+    /// The writes that a standby applies before it confirms a later one.
+    Apply,
     /// The start of the new master's service.
     Promotion,
     /// A switchover or an orderly stop.
@@ -231,7 +235,8 @@ impl Timeout {
     pub fn is_countdown(self) -> bool {
         !matches!(
             self,
-            Self::Election
+            Self::Apply
+                | Self::Election
                 | Self::Fencing
                 | Self::Handover
                 | Self::HealthCheck
@@ -273,6 +278,12 @@ pub enum Rule {
     NoEviction,
     /// It keeps the lease, although it can't finish its promotion.
     KeepsLease,
+    /// The master waits for it to apply writes, but it is paused.
+    ApplyPaused,
+    /// The master waits for it to apply writes, but that takes longer than clients wait.
+    SlowApply,
+    /// It has missed more than the master's log keeps, and only the operator starts a full resync.
+    NeedsReinit,
 }
 
 impl Wait {

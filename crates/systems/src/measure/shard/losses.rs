@@ -3,8 +3,9 @@
 use ha_lab_sim::{MachineId, Micros, SimTime};
 
 use super::ShardRecorder;
-use crate::measure::OperationState;
+use crate::measure::loss_log::Part;
 use crate::measure::records::Records;
+use crate::measure::{LostWrites, OperationState};
 
 /// The acknowledged writes that may not survive.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -58,11 +59,21 @@ impl ShardRecorder {
         self.undisputed_log.largest().min(self.undisputed_losses.0 + self.writes.lost)
     }
 
+    /// Returns the longest time whose writes were lost in a single change of log.
+    pub(in super::super) fn longest_loss_us(&self) -> Micros {
+        self.undisputed_log.longest_us()
+    }
+
+    pub(in super::super) fn lost_writes(&self) -> impl Iterator<Item = LostWrites> {
+        self.undisputed_log.latest()
+    }
+
     /// Records an acknowledged write that reached no log, so that no master can restore it.
     pub(super) fn lose_unlogged_write(&mut self) {
         self.writes.lost += 1;
-        self.history.losses.lose(None, 1);
-        self.undisputed_log.lose(None, 1);
+        let part = Part { branch: None, master: None, writes: 1, span: Some((self.now, self.now)) };
+        self.history.losses.lose(part);
+        self.undisputed_log.lose(part);
     }
 
     /// Gives each failover the writes that it has lost, and those that it has put at risk.
@@ -76,16 +87,17 @@ impl ShardRecorder {
             self.undisputed_log = current.clone();
         }
         self.reported_log = current.clone();
-        for (at, lost, at_risk) in self.failover_losses() {
-            records.set_losses(self.shard, at, lost, at_risk);
+        for (at, lost, data_loss_us, at_risk) in self.failover_losses() {
+            records.set_losses(self.shard, at, (lost, data_loss_us, at_risk));
         }
     }
 
-    /// Returns the time of each failover, with the writes that it has lost and those that it has put at risk.
-    fn failover_losses(&self) -> impl Iterator<Item = (SimTime, u64, u64)> {
-        self.history.losses.of_failovers().map(|(at, writes)| {
-            let lost = self.undisputed_log.of_failovers().find(|(other, _)| *other == at).map_or(0, |(_, lost)| lost);
-            (at, lost, writes.saturating_sub(lost))
+    /// Returns the time of each failover, with the writes that it has lost, the time that they cover, and the writes at risk.
+    fn failover_losses(&self) -> impl Iterator<Item = (SimTime, u64, Micros, u64)> {
+        self.history.losses.of_failovers().map(|(at, writes, _)| {
+            let (_, lost, length_us) =
+                self.undisputed_log.of_failovers().find(|(other, ..)| *other == at).unwrap_or((at, 0, 0));
+            (at, lost, length_us, writes.saturating_sub(lost))
         })
     }
 
@@ -102,6 +114,7 @@ impl ShardRecorder {
         if !self.is_disputed {
             self.undisputed_losses = self.history.lost();
         }
+        self.history.losses.date(self.now, |master| self.faults.latest_on(master));
         self.update_failovers(records);
         let lost = self.undisputed_losses.0 + self.writes.lost;
         if let writes @ 1.. = lost.saturating_sub(std::mem::replace(&mut self.known_lost, lost)) {

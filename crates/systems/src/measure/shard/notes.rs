@@ -11,7 +11,7 @@ use crate::ha::kubernetes;
 use crate::ha::limits::SEATS;
 use crate::ha::manager::{raft, zab};
 use crate::ha::message::{OpKind, Pos, Refusal, RequestId};
-use crate::ha::note::{AgentNote, Note, Outcome, StepDown};
+use crate::ha::note::{AgentNote, LagNote, Note, Outcome, StepDown};
 use crate::ha::{Part, own_value, script, service};
 
 impl ShardRecorder {
@@ -43,7 +43,9 @@ impl ShardRecorder {
                     self.write_finished(id, kind, key, outcome, version);
                 }
             }
-            Note::Produced { key, id, version: Some(version) } => self.history.written(id, self.item(id, key), version),
+            Note::Produced { key, id, version: Some(version) } => {
+                self.history.written(at, id, self.item(id, key), version);
+            }
             Note::Produced { version: None, .. } => self.lose_unlogged_write(),
             Note::Acknowledged { id, .. } if id.is_probe => {
                 self.acts_as_master(at, machine);
@@ -218,6 +220,9 @@ impl ShardRecorder {
             }
             Note::Script(note) => self.script_note(at, node, note),
             Note::Fenced { by, .. } => self.promotions.fenced(at, node, by),
+            Note::Lag(LagNote::Replaying { takes_us, .. }) => self.promotions.replays(node, at.after(takes_us)),
+            Note::Lag(LagNote::PauseEnded) => self.faults.pause_ended(at, machine),
+            Note::Promoting { .. } => self.promotions.end_replay(at, node),
             Note::BecameMaster { epoch, base, .. } => self.became_master(at, machine, (node, epoch, base), records),
             Note::SteppedDown { why, .. } => {
                 self.nodes.stepped_down(at, node);
@@ -325,8 +330,21 @@ impl ShardRecorder {
         if changes_log {
             self.history.losses.set_failover(at);
         }
-        let shard = self.shard;
-        records.record_failover(Failover { shard, at, epoch, from, to, planned, outage: None, lost: 0, at_risk: 0 });
+        let (shard, outage, (lost, data_loss_us, at_risk)) = (self.shard, None, (0, 0, 0));
+        let replay_us = promotion.replayed.zip(promotion.fenced).map_or(0, |(replayed, fenced)| replayed.since(fenced));
+        records.record_failover(Failover {
+            shard,
+            at,
+            epoch,
+            from,
+            to,
+            planned,
+            outage,
+            lost,
+            data_loss_us,
+            replay_us,
+            at_risk,
+        });
         if let Some(open) = &self.open {
             let since = self.related_since(open.outage.fault_at, open.outage.started);
             records.link_failovers(shard, open.number, since, at);
@@ -394,7 +412,7 @@ impl ShardRecorder {
         }
         self.answered(id, WRITES);
         self.writes.by_stale_holders += u64::from(self.history.is_by_stale_holder(id, version));
-        self.history.written(id, self.item(id, key), version);
+        self.history.written(self.now, id, self.item(id, key), version);
     }
 }
 

@@ -109,6 +109,8 @@ fn done(lang: Lang, action: &Action, names: &Names) -> String {
         Action::Rollout { .. } => words!(lang, "rolled out a new version", "发布了新版本").into(),
         Action::ManagerFull { full: true } => words!(lang, "filled the manager's database", "写满了集群管理器的数据库").into(),
         Action::PoisonWrite => words!(lang, "wrote corrupt data", "写入了坏数据").into(),
+        Action::LargeWrite { .. } => words!(lang, "committed a large write", "提交了大事务").into(),
+        Action::Reinit { .. } => say!(lang, "reinitialized {on}", "重建了 {on}"),
         Action::Switchover { .. } => words!(lang, "started a switchover", "发起了计划切换").into(),
         Action::AddNode | Action::AddNodeBeside { .. } => words!(lang, "added a node", "添加了一个节点").into(),
         Action::Promote { .. } => say!(lang, "promoted {on}", "手动提升了 {on}"),

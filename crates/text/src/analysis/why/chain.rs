@@ -194,6 +194,8 @@ fn awaited(lang: Lang, timeout: Timeout) -> &'static str {
         Timeout::Tilt => words!(lang, "its TILT mode to end", " TILT 模式结束"),
         Timeout::Operator => words!(lang, "the reaction time to pass", "响应时间结束"),
         Timeout::Fencing => words!(lang, "the old master to be fenced", "旧主节点被隔离"),
+        Timeout::Replay => words!(lang, "the replay of unapplied writes", "积压的写入回放完毕"),
+        Timeout::Apply => words!(lang, "earlier writes to be applied", "之前的写入回放完毕"),
         Timeout::Promotion => words!(lang, "the promotion to finish", "升主完成"),
         Timeout::Handover => words!(lang, "the handover or shutdown to finish", "交接或关闭完成"),
         Timeout::Replication => words!(lang, "a standby to answer or time out", "备节点响应或超时"),
@@ -372,6 +374,11 @@ fn clause(lang: Lang, kind: End, machines: &[MachineId], is_over: bool, names: &
         End::Rule(_, Rule::Cordoned) => say!(lang, "{who} {is} cordoned", "{who} 已禁止调度"),
         End::Rule(_, Rule::Unschedulable) => say!(lang, "{who} {is} Pending", "{who} 处于 Pending"),
         End::Rule(_, Rule::NoEviction) => say!(lang, "the pods on {who} {are} not evicted", "{who} 上的 Pod 不会被驱逐"),
+        End::Rule(_, Rule::ApplyPaused) => say!(lang, "{who} {has} stopped applying the log", "{who} 已暂停回放"),
+        End::Rule(_, Rule::SlowApply) => say!(lang, "{who} {are} too slow to apply writes in time", "{who} 无法及时回放写入"),
+        End::Rule(_, Rule::NeedsReinit) => {
+            say!(lang, "{who} {has} missed more than the master's log keeps", "{who} 缺少的日志已被主节点清理")
+        }
         End::Rule(_, Rule::NoData) => say!(lang, "{who} {has} no usable data", "{who} 没有可用的数据"),
         End::Fault(_, Defect::BadData) | End::Rule(_, Rule::BadData) => say!(lang, "{who} {has} corrupt data", "{who} 的数据已损坏"),
         End::Rule(_, Rule::NoSpace) if matches!(names.part(machines[0]), Some(Part::Member(_))) => {

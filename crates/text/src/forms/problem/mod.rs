@@ -267,6 +267,10 @@ Rule::NeedsTrafficManager => "ingress 为 dns 或 global_balancer 的系统".int
         Rule::SharedHasNoBackup => {
             "null，或改用其他 system.master_standby.replication.mode：共享存储的备份不在模拟范围内".into()
         }
+        Rule::NeedsApplier => "其他操作：此操作需要回放主节点日志的备节点，而 Redis、共享存储、脚本和集群都没有".into(),
+        Rule::RedisAppliesAtOnce => "默认值：Redis 从节点收到写入后立即执行".into(),
+        Rule::SharedHasNoLog => "默认值：使用共享存储时不复制日志".into(),
+        Rule::SyncsEachWrite => "0：有集群管理器或哨兵时不模拟刷盘间隔".into(),
         Rule::CheckEndsFirst { check_us } => {
             format!("不超过 {check_us}，即两次检查的间隔：一次检查要在下一次开始之前结束")
         }

@@ -45,6 +45,10 @@ labels! {
     end_partition: "End the partition", "The groups can reach each other again. Links that were cut stay cut."; "结束网络分区", "各分组恢复互通；已断开的链路保持断开。";
     loss: "Drop packets", "Drops a percentage of the packets between two machines."; "丢包", "按比例丢弃两台机器之间的数据包。";
     delay: "Add latency", "Adds latency and jitter between two machines."; "增加延迟", "增加两台机器之间的延迟和抖动。";
+    pause_apply: "Pause applying", "The standby keeps receiving the log, but its reads see no new writes."; "暂停回放", "备节点继续接收日志，但读不到新的写入。";
+    resume_apply: "Resume applying", "The standby applies the writes that have piled up."; "恢复回放", "备节点开始回放积压的写入。";
+    large_write: "Large write", "The master commits a transaction that takes each standby this long to apply."; "大事务", "主节点提交一个事务，每个备节点都要花这么长时间回放。";
+    reinit: "Reinitialize", "The standby replaces its data with a full copy from the master."; "重建备节点", "备节点丢弃自己的数据，从主节点全量同步。";
     drop_message: "Drop a message", "Drops the oldest message in flight. A datagram is lost; on a connection, the sender retransmits it."; "丢弃一条消息", "丢弃传输中最早发出的一条消息。数据报会丢失；连接上的消息会由发送方重传。";
     deliver: "Deliver a message", "The oldest message on a link arrives, in Raft by hand."; "投递一条消息", "在手动运行的 Raft 中，让一条链路上最早发出的消息到达。";
     deliver_all: "Deliver all messages", "Messages arrive until none is left, in Raft by hand."; "投递全部消息", "在手动运行的 Raft 中，不断投递消息，直到没有在途消息。";
@@ -136,6 +140,10 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::Write { .. } => &labels.write,
         Action::Read { .. } => &labels.read,
         Action::PoisonWrite => &labels.poison_write,
+        Action::PauseApply { .. } => &labels.pause_apply,
+        Action::ResumeApply { .. } => &labels.resume_apply,
+        Action::LargeWrite { .. } => &labels.large_write,
+        Action::Reinit { .. } => &labels.reinit,
         Action::RestoreBackup { .. } => &labels.restore_backup,
         Action::Load { .. } => &labels.load,
         Action::Promote { .. } => &labels.promote,
@@ -484,6 +492,19 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
             let request = crate::data::request(lang, request, names);
             say!(lang, "{actor} sends your request: {request}", "{actor} 发出你的请求：{request}")
         }
+        Command::PauseApply => say!(lang, "{actor} stops applying the log", "{actor} 暂停回放日志"),
+        Command::ResumeApply => say!(lang, "{actor} applies the log again", "{actor} 恢复回放日志"),
+        Command::LargeWrite(apply_ms) => {
+            let takes = length(lang, u64::from(apply_ms) * 1_000);
+            say!(
+                lang,
+                "{actor} commits a write that takes a standby {takes} to apply",
+                "{actor} 提交大事务，备节点回放需要 {takes}"
+            )
+        }
+        Command::Reinit => {
+            say!(lang, "{actor} is told to copy all data from the master", "让 {actor} 从主节点全量同步")
+        }
         Command::SendPoison => {
             say!(lang, "{actor} sends a poison write with corrupt data", "{actor} 发出毒丸写入（损坏的数据）")
         }
@@ -544,6 +565,10 @@ fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
         Command::Recover => words!(lang, "repaired", "已修复").into(),
         Command::Restore => words!(lang, "restore", "恢复备份").into(),
         Command::Own(request) => crate::data::request(lang, request, names),
+        Command::PauseApply => words!(lang, "apply paused", "暂停回放").into(),
+        Command::ResumeApply => words!(lang, "apply resumed", "恢复回放").into(),
+        Command::LargeWrite(_) => words!(lang, "large write", "大事务").into(),
+        Command::Reinit => words!(lang, "reinit", "重建").into(),
         Command::SendPoison => words!(lang, "poison write", "毒丸写入").into(),
         Command::Load(1000) => words!(lang, "normal load", "负载正常").into(),
         Command::Load(permille) => {

@@ -105,6 +105,12 @@ impl Phrases {
                 done: words!(lang, "killed the service on {}", "杀死了 {} 上的服务进程"),
                 end: None,
             },
+            Fault::Command(_, Command::PauseApply) => Self {
+                mark: words!(lang, "{}: apply paused", "{} 暂停回放"),
+                verb: Some(words!(lang, "stops applying", "暂停回放")),
+                done: words!(lang, "paused applying on {}", "暂停了 {} 的回放"),
+                end: None,
+            },
             _ => return None,
         })
     }

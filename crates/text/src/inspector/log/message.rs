@@ -215,6 +215,7 @@ pub fn timer_among(lang: Lang, timer: Timer, names: &Names) -> String {
         Timer::Backup => words!(lang, "next backup", "下一次备份").into(),
         Timer::Restore => words!(lang, "end of the restore", "备份恢复完成").into(),
         Timer::Kubernetes(timer) => crate::families::kubernetes::timer(lang, timer).into(),
+        Timer::Apply => words!(lang, "next write to apply", "回放下一条写入").into(),
         Timer::DelayedWrite => words!(lang, "replication of your delayed write", "复制你的延迟写入").into(),
         Timer::Script => words!(lang, "next on_tick", "下一次 on_tick").into(),
         Timer::DiskRetry => words!(lang, "next disk write retry", "下一次重试写盘").into(),

@@ -72,7 +72,8 @@ pub fn summary(state: &Predict, lab: &Lab) -> Html {
     let Comparison { prediction, observed, verdict, .. } = &comparison;
     // Without random failures there is no availability to compare, but a failover still has a duration.
     let [predicted, measured, metric] = if *verdict == Verdict::ByHand {
-        let Some(predicted) = prediction.failover_us() else { return Html::default() };
+        let lags = comparison.assumptions.iter().any(|it| it.assumption == Assumption::NoLag && it.broken.is_some());
+        let Some(predicted) = prediction.failover_us().filter(|_| !lags) else { return Html::default() };
         [time(lab, Some(predicted)), time(lab, observed.failover_us), p.failover.to_owned()]
     } else {
         let measured = (observed.outages > 0).then(|| share(lab, observed.unavailability));

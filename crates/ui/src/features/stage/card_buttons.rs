@@ -71,6 +71,10 @@ pub fn control_button(
     match control {
         Control::Freeze => freeze_button(lab, machine, health, effects),
         Control::Join => action_button(lab, machine, ("join", "go", w.join), |on| Action::Join { on }, effects),
+        Control::Reinit => {
+            let [_, label] = ha_lab_text::playback::lag::needs_reinit(lab.lang());
+            action_button(lab, machine, ("reinit", "go", label), |on| Action::Reinit { on }, effects)
+        }
         Control::AcceptLoss(shard) => {
             action_button(lab, machine, ("accept", "kill", w.accept_loss), |_| Action::AcceptLoss { shard }, effects)
         }

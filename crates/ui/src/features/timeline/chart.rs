@@ -12,7 +12,7 @@ use ha_lab_view::timeline::chart::{ChartKind, TimelineChart};
 use yew::{Event, Html, html};
 
 use super::track::{Axis, percent};
-use super::{Msg, transport};
+use super::{Msg, brackets, transport};
 use crate::core::{Lab, Link};
 use crate::widgets::form::selected_index;
 use crate::widgets::styles::class_list;
@@ -123,6 +123,7 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, axis: Axis) -> Ht
             { for incidents }
             { for splits }
             if now < explored { <i class="after" style={span(now, None)}></i> }
+            { brackets::view(lab, axis, if labels.is_empty() { axis.width } else { axis.width * scale.share(now) }) }
             if !labels.is_empty() { { rate_labels(labels, chart, axis) } }
             if let Some(top) = top { <span class="axis"><span>{ top }</span></span> }
             if let Some(bottom) = bottom { <span class="axis low"><span>{ bottom }</span></span> }

@@ -1,5 +1,6 @@
 //! The footer of the lab: the status, playback controls and the timeline.
 
+mod brackets;
 mod chart;
 mod marks;
 mod track;

@@ -212,6 +212,7 @@ fn for_machines(player: &Player, diagnosis: &Diagnosis) -> Vec<Idea> {
                 | WaitPhase::ElectionTimeout
                 | WaitPhase::LeaseExpiry
                 | WaitPhase::Operator
+                | WaitPhase::Replay
                 | WaitPhase::Promotion
                 | WaitPhase::Redirection,
             _

@@ -124,6 +124,8 @@ pub(super) const VIP_SPLIT_BRAIN: &[Rule] = &[
 
 /// The settings that make a master wait for another copy or for the disk, or that keep a backup recent.
 const LOST_WRITES: &[Rule] = &[
+    ("/monitor/waits_for_replay", SwitchOn),
+    ("/master_standby/sync_interval_writes", Change::Zero),
     ("/persistence/appendonly", SwitchOn),
     ("/persistence/appendfsync", Choose("always")),
     ("/replication/mode", Choose("semi_sync")),
@@ -135,7 +137,7 @@ const LOST_WRITES: &[Rule] = &[
     ("/backup/every_us", Change::Tenth),
 ];
 /// The settings that keep a copy from answering with an old value.
-pub(super) const STALE_READ: &[Rule] = &[
+const STALE_READ: &[Rule] = &[
     ("/reads", Choose("linearizable")),
     ("/cache/ttl_us", AtMost(5_000_000)),
     ("/cache/ttl_us", Halve),
@@ -144,6 +146,13 @@ pub(super) const STALE_READ: &[Rule] = &[
     ("/standby/serves_reads", SwitchOff),
     ("/fencing/lease", SwitchOn),
 ];
+
+/// Returns the changes that may prevent stale reads. Those of the applier come first, if the standbys take time to apply.
+pub(super) fn stale_reads(form: &Form) -> Vec<Rule> {
+    const OF_APPLIER: &[Rule] = &[("/apply/workers", Times(4)), ("/replication/durability", Choose("applied"))];
+    let is_slow = form.document["system"]["master_standby"]["apply"]["write_us"].as_u64() > Some(0);
+    [if is_slow { OF_APPLIER } else { &[] }, STALE_READ].concat()
+}
 
 /// Returns the rules with the Sentinels' own form of [`MIN_REPLICAS`], if the system has that.
 fn for_system(rules: &[Rule], form: &Form) -> Vec<Rule> {
@@ -295,6 +304,8 @@ fn database_rules(wait: WaitPhase, trigger: &Trigger, form: &Form) -> Vec<Rule> 
         WaitPhase::Handover | WaitPhase::Shutdown => &[NODE_LATENCY],
         WaitPhase::Fencing => &[("/lease/length_us", Halve), ("/stonith/delay_us", Halve)],
         WaitPhase::FenceLoop => &[("/stonith/wait_for_all", SwitchOn), ("/stonith/stagger_us", AtLeast(5_000_000))],
+        WaitPhase::Replay => &[("/apply/workers", Times(4)), ("/apply/write_us", Halve)],
+        WaitPhase::Apply => &[("/replication/durability", Choose("synced")), ("/apply/workers", Times(4))],
         WaitPhase::Promotion if options["data"] == "through_the_log" => &[NODE_LATENCY],
         WaitPhase::Promotion => &[("/standby/start_up_us", Halve), ("/recovery_us", Halve)],
         WaitPhase::Redirection => match variant(&document["router"]) {

@@ -10,6 +10,7 @@ use super::svg::{Paint, Svg, TextStyle, width};
 use crate::drawing::fixed::tenths;
 use crate::drawing::geometry::{Point, Rect};
 use crate::stage::rates;
+use crate::timeline::brackets::{self, Bracket};
 use crate::timeline::chart::{ChartKind, TimelineChart, place_labels};
 use crate::timeline::marks::{MarkKind, MarkWriter};
 
@@ -22,6 +23,8 @@ const OVERHANG: f64 = 12.0;
 const LINE: f64 = 15.0;
 /// The room for the rates after the chart's end.
 const RATES_WIDTH: f64 = 185.0;
+/// The space above the chart for the brackets and their labels.
+const BRACKETS: f64 = 22.0;
 /// The intervals between ticks, in milliseconds.
 const TICKS_MS: [u64; 23] = [
     1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 30_000, 60_000, 120_000, 300_000, 600_000,
@@ -37,6 +40,8 @@ pub(super) struct Timeline {
     marks: Vec<(SimTime, &'static str, [String; 2])>,
     /// The requests per second at the top of a service's chart. Other charts show shares.
     top_rate: Option<f64>,
+    /// The height of the row of brackets, which is 0 if the stretch has no incident.
+    for_brackets: f64,
 }
 
 impl Timeline {
@@ -55,26 +60,54 @@ impl Timeline {
             (mark.at, colour, mark.labels(lang))
         });
         let chart = || TimelineChart::new(ChartKind::Requests, &player.metrics_recorder().traffic(player.now()));
-        Self { from, to, marks: marks.collect(), top_rate: config.has_tiers().then(|| chart().top_rate()).flatten() }
+        let top_rate = config.has_tiers().then(|| chart().top_rate()).flatten();
+        let for_brackets = if brackets_since(player, from, lang).is_empty() { 0.0 } else { BRACKETS };
+        Self { from, to, marks: marks.collect(), top_rate, for_brackets }
     }
 
     /// Returns the height with the marks and the ticks.
     pub(super) fn height(&self) -> f64 {
-        ABOVE + BELOW + if self.top_rate.is_some() { 56.0 } else { 22.0 }
+        ABOVE + BELOW + self.for_brackets + if self.top_rate.is_some() { 56.0 } else { 22.0 }
     }
 
     /// Draws the timeline up to the playhead. `at` is its top left corner.
     pub(super) fn draw(&self, svg: &mut Svg, at: Point, w: f64, player: &Player) {
         let for_rates = if self.top_rate.is_some() { (0.36 * w).min(RATES_WIDTH) } else { 0.0 };
-        let (now, track) =
+        let (now, whole) =
             (player.now(), Rect { x: at.x, y: at.y + ABOVE, w: w - for_rates, h: self.height() - ABOVE - BELOW });
+        let track = Rect { y: whole.y + self.for_brackets, h: whole.h - self.for_brackets, ..whole };
         self.chart(svg, track, &TimelineChart::of(ChartKind::Requests, player.metrics_recorder(), now));
         self.ticks(svg, track);
-        self.marks(svg, track, now);
+        self.marks(svg, whole, now);
+        if self.for_brackets > 0.0 {
+            self.brackets(svg, track, player);
+        }
         let x = self.x(track, now);
         svg.rect(Rect { x: x - 1.0, y: track.y - 2.0, w: 2.0, h: track.h + 2.0 }, 0.0, Paint::fill("--accent"));
         svg.circle(Point::new(x, track.bottom()), 5.5, Paint::fill("--accent").framed("--surface", 1.5));
         self.rates(svg, track, at.x + w + OVERHANG, player);
+    }
+
+    /// Draws the brackets of the latest incident on top of the chart, with their labels above them.
+    fn brackets(&self, svg: &mut Svg, track: Rect, player: &Player) {
+        let all = brackets_since(player, self.from, svg.options.lang);
+        for bracket in &all {
+            let [left, right] = [bracket.span.0, bracket.span.1].map(|at| tenths(self.x(track, at.min(self.to))));
+            let (top, bottom) = (tenths(track.y - 5.0), tenths(track.y));
+            svg.path(&format!("M{left} {bottom}V{top}H{right}V{bottom}"), Paint::line(bracket.ink(), 1.5));
+        }
+        let width_of = |label: &str| svg.widest(label, TextStyle::bold(12.0, ""));
+        let labels = brackets::place_labels(&all, track.w, |at| self.x(track, at) - track.x, width_of);
+        let labels: Vec<_> =
+            labels.into_iter().map(|(left, bracket, label)| (left, bracket, label, width_of(label))).collect();
+        for (left, bracket, label, w) in labels {
+            svg.rect(
+                Rect { x: track.x + left, y: track.y - BRACKETS + 1.0, w, h: LINE },
+                0.0,
+                Paint::fill("--surface"),
+            );
+            svg.text(Point::new(track.x + left, track.y - 9.5), w + 1.0, TextStyle::bold(12.0, bracket.ink()), label);
+        }
     }
 
     /// Draws the rates beside the playhead. Each is as level with its value as the others allow.
@@ -163,4 +196,11 @@ impl Timeline {
             }
         }
     }
+}
+
+/// Returns the brackets of the latest incident that end after a time.
+fn brackets_since(player: &Player, from: SimTime, lang: Lang) -> Vec<Bracket> {
+    let mut all = brackets::brackets(player, player.metrics_recorder().latest_incident(player.now()), true, lang);
+    all.retain(|bracket| bracket.span.1 >= from);
+    all
 }

@@ -35,6 +35,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 pub use unit::Unit;
 
+use super::lag_form;
 use crate::families::cluster::form as cluster_form;
 use crate::families::service::{form as service_form, pool_form};
 use crate::forms::{machines as machines_form, persistence as persistence_form, schedule as schedule_form};
@@ -252,7 +253,7 @@ impl<'a> Form<'a> {
     }
 
     /// Whether a manager or Sentinels decide on failover, which rules out some options.
-    fn is_managed(&self) -> bool {
+    pub(crate) fn is_managed(&self) -> bool {
         let decides = |decider| {
             self.document
                 .pointer("/system/master_standby/decision")
@@ -395,6 +396,8 @@ const OTHER_OPTIONS: Which = Which::AllBut(&[
     "idempotence",
     "cold_start",
     "recovery_us",
+    "log_writes",
+    "sync_interval_writes",
     "failback_after_us",
     "announce_again_us",
 ]);
@@ -452,7 +455,10 @@ fn replication(form: &mut Form, o: &Options) {
     form.choice(&mode, o.replication, modes);
     form.inner_options(&format!("{mode}/semi_sync"), ALL);
     let durability = |received, synced| vec![plain("received", received), plain("synced", synced)];
-    form.choice(&format!("{base}/durability"), o.durability, durability(o.received, o.synced));
+    let mut positions = durability(o.received, o.synced);
+    let has_applier = lag_form::has_applier(form, &setup) || form.value(&format!("{base}/durability")) == "applied";
+    positions.extend(has_applier.then(|| plain("applied", o.applied)));
+    form.choice(&format!("{base}/durability"), o.durability, positions);
     let alone = durability(o.received_alone, o.synced_alone);
     form.choice(&format!("{setup}/durability"), o.durability_alone, alone);
     let fallback = format!("{base}/fallback");
@@ -466,6 +472,7 @@ fn replication(form: &mut Form, o: &Options) {
     form.present(&min, o.min_replicas, to_value(&MinReplicas::default()));
     form.inner_options(&min, ALL);
     persistence_form::add(form, &format!("{setup}/decision/sentinels/persistence"), o);
+    lag_form::add(form, &setup, o);
 }
 
 fn failover(form: &mut Form, lang: Lang) {

@@ -3,12 +3,15 @@
 use ha_lab_engine::explain::chain::Chain;
 use ha_lab_engine::scenario::StagePart;
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::inspect::Role;
+use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_text::families::cluster::cards::member_numbers;
 use ha_lab_text::stage::gist;
 use ha_lab_text::{MemberActivity, NodeActivity, doing, doing_briefly};
 
 use super::{Card, Control, Form, Gauge};
+use crate::data::lag;
 use crate::families;
 use crate::families::cluster::cards::{ShardRole, WorkerStatus, member_view};
 use crate::families::cluster::{cards as cluster, manager};
@@ -38,7 +41,11 @@ impl View<'_> {
 
     fn node_card(&self, node: &NodeView) -> Card {
         let (say, config) = (self.formatter(), self.player.world().config());
+        let process = self.player.world().machine(node.machine).process();
         let gauge = match ballots(self.player, node.machine, node.doing) {
+            _ if process.and_then(Node::data).is_some_and(DataNode::is_replaying) => {
+                Gauge::Timer(timer_bar(self.player.world(), node.machine))
+            }
             Some(votes) => Gauge::Votes(votes),
             None if simple::has_timer(config, node) => Gauge::Timer(timer_bar(self.player.world(), node.machine)),
             None => Gauge::None,
@@ -54,6 +61,7 @@ impl View<'_> {
             flags: say.node_flags(node),
             control: must_rejoin(self.player.world(), node)
                 .then_some(Control::Join)
+                .or(lag::needs_reinit(self.player.world(), node.machine).then_some(Control::Reinit))
                 .or(can_thaw.then_some(Control::Freeze)),
             ..self.large_card(node.machine, node.role_word(), say.node_badge(node), gauge)
         };

@@ -3,9 +3,12 @@
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::action::USUAL;
+use ha_lab_systems::ha::master_standby::DataNode;
+use ha_lab_text::playback::lag;
 use ha_lab_text::stage::{gist, mechanism};
 use ha_lab_text::text;
 
+use super::node::only_node;
 use super::{Card, Form, Tag};
 use crate::stage::View;
 use crate::stage::card::text::Flag;
@@ -16,6 +19,7 @@ impl View<'_> {
         let (lang, machine) = (self.lang, self.player.world().machine(machine));
         let labels = [
             machine.process().is_some_and(Node::is_gray).then_some(text!(lang, gray)),
+            machine.process().and_then(only_node).is_some_and(DataNode::is_apply_paused).then_some(lag::paused(lang)),
             machine.disk().is_full().then_some(gist::disk_full(lang)),
             (machine.disk().slow_permille() > USUAL).then_some(gist::disk_fault(lang, false)),
             (machine.slow_permille() > USUAL).then_some(gist::slowed(lang)),

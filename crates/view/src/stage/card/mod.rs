@@ -140,6 +140,8 @@ pub enum Control {
     Freeze,
     /// Adding a spare, or a master that was replaced, to the cluster.
     Join,
+    /// Starting the full resync of a standby that is too far behind.
+    Reinit,
     /// Giving this shard an owner, although writes may be lost.
     AcceptLoss(u8),
     /// Draining it.

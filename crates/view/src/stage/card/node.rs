@@ -263,7 +263,7 @@ pub(crate) fn doing(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode, l
         }
         State::Fencing(fencing) => NodeActivity::Fences { epoch: fencing.epoch, left_us },
         State::Promoting(Promotion { stage: Stage::Reading, epoch, .. }) => NodeActivity::Reads { epoch: *epoch },
-        State::Promoting(promotion) => NodeActivity::Replays { epoch: promotion.epoch, left_us },
+        State::Promoting(promotion) => NodeActivity::Promotes { epoch: promotion.epoch, left_us },
         State::Restoring(..) => NodeActivity::Restores { left_us },
         State::Standby if data.is_copying() => NodeActivity::Copies { left_us },
         State::Standby => {

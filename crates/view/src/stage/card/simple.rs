@@ -16,6 +16,7 @@ use ha_lab_text::inspector::log::product_rules;
 use ha_lab_text::stage::gist;
 use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity};
 
+use crate::data::lag;
 use crate::data::replicas;
 use crate::families::cluster::lease::Lease;
 use crate::stage::card::log::ring;
@@ -54,7 +55,7 @@ pub(crate) fn has_timer(config: &Config, node: &NodeView) -> bool {
         NodeActivity::Follows { .. } | NodeActivity::Alone { .. } => standbys_detect(config),
         NodeActivity::Master { lease_us, .. } => lease_us.is_some() && config.shape().is_managed(),
         NodeActivity::Fences { .. }
-        | NodeActivity::Replays { .. }
+        | NodeActivity::Promotes { .. }
         | NodeActivity::Copies { .. }
         | NodeActivity::Restores { .. } => !config.shape().is_managed(),
         NodeActivity::Member(MemberActivity::Follows { .. } | MemberActivity::Waits { .. }) => true,
@@ -72,7 +73,7 @@ pub(super) fn has_disk_fault(world: &World<Ha>, node: &NodeView) -> bool {
 pub(crate) fn line(player: &Player, node: &NodeView, lang: Lang, names: &Names, has_mode: bool) -> String {
     let (ballots, is_overdue) = (ballots(player, node.machine, node.doing), is_overdue(player.world().config(), node));
     let has_won =
-        matches!(node.doing, NodeActivity::Replays { .. } | NodeActivity::Member(MemberActivity::Takes { .. }));
+        matches!(node.doing, NodeActivity::Promotes { .. } | NodeActivity::Member(MemberActivity::Takes { .. }));
     // During a split brain, both masters really do accept writes.
     let is_replaced = node.answers()
         && node.health == Health::Up
@@ -85,6 +86,11 @@ pub(crate) fn line(player: &Player, node: &NodeView, lang: Lang, names: &Names, 
     match (ballots, vote_of(player, node.machine)) {
         _ if has_disk_fault(player.world(), node) => gist::disk_fault(lang, disk.is_full()).to_owned(),
         _ if !has_won && let Some(line) = replicas::read_line(player, node, lang) => line,
+        _ if (has_won || matches!(node.doing, NodeActivity::Follows { .. }) && !is_overdue)
+            && let Some(line) = lag::line(player.world(), node.machine, lang) =>
+        {
+            line
+        }
         (Some(Ballots { votes, voters, .. }), _) if has_won => gist::elected(lang, votes, voters),
         (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
         _ if is_replaced => gist::replaced_in(lang, node.doing, names),
@@ -249,7 +255,7 @@ pub fn ballots(player: &Player, machine: MachineId, doing: NodeActivity) -> Opti
             MemberActivity::Stands { votes, needed, .. } | MemberActivity::Looks { votes, needed, .. },
         ) => (votes, needed),
         NodeActivity::Fences { .. }
-        | NodeActivity::Replays { .. }
+        | NodeActivity::Promotes { .. }
         | NodeActivity::Member(MemberActivity::Takes { .. }) => {
             player.key_events().iter().rev().take(ELECTION_EVENTS).find_map(|record| match record.event {
                 Event::Note { machine: winner, note: Note::Decided { votes, needed, .. }, .. } if winner == machine => {

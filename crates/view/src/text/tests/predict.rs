@@ -54,7 +54,11 @@ fn predictions_for_built_in_scenarios_are_well_formed() {
 
 #[test]
 fn every_assumption_and_verdict_has_a_text() {
-    for item in Assumption::ALL.into_iter().chain([Assumption::NoLingeringRejection, Assumption::AnswersInTime]) {
+    for item in Assumption::ALL.into_iter().chain([
+        Assumption::NoLingeringRejection,
+        Assumption::AnswersInTime,
+        Assumption::NoLag,
+    ]) {
         check("assumption", |lang| assumption(lang, item).name.into());
         check("assumption", |lang| assumption(lang, item).explain.into());
     }

@@ -135,7 +135,7 @@ impl DataNode {
     pub(super) fn request_votes(&mut self, now: LocalTime, pre: bool, handover: u32, out: &mut Outbox<Ha>) {
         hooks::round_begins(self, now);
         let epoch = self.next_epoch();
-        let last = self.log.last();
+        let last = self.election_position();
         let lease_left_us = if handover == 0 { self.voter.lease_left_us(now) } else { 0 };
         let me = 1 << self.me.index();
         self.state = State::Candidate(Candidate {
@@ -213,7 +213,7 @@ impl DataNode {
     pub(super) fn own_vote(&mut self, now: LocalTime, epoch: u32, out: &mut Outbox<Ha>) {
         self.election.own_epoch = self.election.own_epoch.max(epoch);
         if let State::Promoting(promotion) = &self.state
-            && promotion.stage == Stage::Replayed
+            && promotion.stage == Stage::Recovered
         {
             return self.recovered(now, out);
         }
@@ -232,7 +232,7 @@ impl DataNode {
         // Extra entries on a node outside the agreed in-sync set were never acknowledged, so its log doesn't count.
         let log_counts = !self.config.agrees_in_sync() || self.voter.in_sync.has(self.index);
         let yields = !self.config.is_candidate(self.index);
-        Respondent { last: log_counts.then(|| self.log.last()), busy, yields }
+        Respondent { last: log_counts.then(|| self.election_position()), busy, yields }
     }
 
     /// Returns how this node would answer a vote request now, for inspection.
@@ -264,7 +264,7 @@ impl DataNode {
 
     pub(super) fn on_vote_reply(&mut self, now: LocalTime, from: MachineId, reply: VoteReply, out: &mut Outbox<Ha>) {
         self.election.votes_are_late |= self.config.votes() && reply.why == Refusal::None && self.is_late(reply);
-        let own_last = self.log.last();
+        let own_last = self.election_position();
         let State::Candidate(candidate) = &mut self.state else { return };
         if candidate.epoch != reply.epoch || candidate.pre != reply.pre || self.config.layout.is_learner(from) {
             return;

@@ -5,6 +5,9 @@ use std::rc::Rc;
 use ha_lab_sim::{LocalTime, MachineId, Outbox, Ticket};
 
 use super::DataNode;
+use super::page_cache::LastSync;
+use crate::ha::config::Durability;
+use crate::ha::limits::UNAPPLIED;
 use crate::ha::message::{Entry, Message, OpKind, Snapshot, Timer};
 use crate::ha::note::Note;
 use crate::ha::parts::durable::{Durable, Write};
@@ -21,12 +24,13 @@ pub(in crate::ha) struct Disk {
     pub read_only: bool,
     pub pending: PendingWrites,
     pub backup: Option<Rc<Snapshot>>,
+    pub(super) last_sync: Option<LastSync>,
 }
 
 impl Disk {
     pub(super) fn new(durable: &Durable) -> Self {
         let (synced, backup) = (durable.log.last_index(), durable.backup.clone());
-        Self { synced, read_only: false, pending: PendingWrites::default(), backup }
+        Self { synced, read_only: false, pending: PendingWrites::default(), backup, last_sync: None }
     }
 }
 
@@ -58,10 +62,20 @@ impl DataNode {
         self.commit(now, out);
     }
 
-    /// Returns the last index that may be compacted: committed, on disk, and matching the master's log.
+    /// Returns the last index that may be compacted: committed, on disk, matching the master's log, and applied.
     pub(in crate::ha) fn compactable(&self) -> u32 {
         let durable = hooks::settled_index(self).min(self.disk.synced);
-        if self.as_master().is_some() { durable } else { durable.min(self.standby.matched) }
+        let nodes = &self.config.nodes;
+        match self.as_master() {
+            // A snapshot would spare a standby the work of applying, and hide how many writes it has missed.
+            Some(master) if nodes.apply.takes_time() || nodes.log_writes.is_some() => {
+                let standbys = master.peers.iter().enumerate().filter(|(index, _)| *index != self.index);
+                let needed = standbys.map(|(_, peer)| peer.has).min().unwrap_or(durable);
+                durable.min(needed.max(self.log.last_index().saturating_sub(UNAPPLIED as u32)))
+            }
+            Some(_) => durable,
+            None => durable.min(self.standby.matched).min(self.applied_index()),
+        }
     }
 
     /// Sends a reply that was waiting for the disk. The log may since have been truncated, or a write may have failed,
@@ -71,7 +85,9 @@ impl DataNode {
             Message::AppendReply { epoch, .. } if epoch != self.voter.master_epoch => {}
             Message::AppendReply { epoch, received, synced } => {
                 let upto = self.disk.synced.min(self.standby.matched);
-                let (received, synced) = (received.min(upto), synced.min(upto));
+                let waits_for_apply = self.config.nodes.replication.durability == Durability::Applied;
+                let confirmed = if waits_for_apply { upto.min(self.applied_index()) } else { upto };
+                let (received, synced) = (received.min(confirmed), synced.min(upto));
                 out.stream(to, Message::AppendReply { epoch, received, synced });
             }
             message => out.stream(to, message),
@@ -102,6 +118,9 @@ impl DataNode {
         } else if !hooks::rewrites_data(self, out) {
             self.rewrite_log(out);
         }
+        if self.applier.applied().is_some() {
+            self.save_applied(out);
+        }
         if self.is_outdated() {
             self.disk.pending.persist(Write::Outdated(true), AfterSync::Log(0), out);
         }
@@ -121,20 +140,29 @@ impl DataNode {
         self.disk.pending.persist(write, AfterSync::Recovered(self.log.last_index()), out);
     }
 
-    /// Replaces the entries that follow `after`: in memory at once, and on disk asynchronously.
-    pub(super) fn write_log(&mut self, after: u32, entries: Rc<[Entry]>, out: &mut Outbox<Ha>) {
+    /// Removes the entries that follow `after` from memory, and returns their number.
+    pub(super) fn truncate_log(&mut self, after: u32, out: &mut Outbox<Ha>) -> u32 {
         let dropped = self.log.truncate(after);
         if dropped > 0 {
             self.disk.synced = self.disk.synced.min(after);
             self.disk.pending.truncate_log(after);
             self.committed = self.committed.min(after);
-            self.poisoned = self.log.poison(after).is_some();
+            self.truncate_applied(after, out);
+            self.poisoned = self.log.poison(self.applied_index()).is_some();
+        }
+        dropped
+    }
+
+    /// Replaces the entries that follow `after`: in memory at once, and on disk asynchronously.
+    pub(super) fn write_log(&mut self, after: u32, entries: Rc<[Entry]>, out: &mut Outbox<Ha>) {
+        let dropped = self.truncate_log(after, out);
+        if dropped > 0 {
             out.note(Note::Rewound { to: self.log.last(), dropped });
         }
-        let after = self.log.last();
+        let (after, is_applied) = (self.log.last(), self.applies_at_once(&entries, out));
         for entry in entries.iter() {
             let pos = self.log.push(*entry);
-            if entry.op.kind == OpKind::Poison && !self.poisoned {
+            if entry.op.kind == OpKind::Poison && is_applied && !self.poisoned {
                 self.poisoned = true;
                 out.note(Note::Poisoned { pos });
             }

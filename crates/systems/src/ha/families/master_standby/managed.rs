@@ -138,7 +138,7 @@ impl DataNode {
     }
 
     /// Returns the epoch in which this node is master or is being promoted.
-    pub(in crate::ha) fn epoch_as_master(&self) -> Option<u32> {
+    pub fn epoch_as_master(&self) -> Option<u32> {
         match &self.state {
             State::Master(master) => Some(master.epoch),
             State::Fencing(fencing) => Some(fencing.epoch),

@@ -157,6 +157,7 @@ impl DataNode {
             self.disk.pending.persist(Write::Provisioned, AfterSync::Remembers, out);
         }
         self.end_resync(out);
+        self.apply_all(out);
         self.standby.matched = base.index;
         self.election.waits_for_all = false;
         self.election.votes_are_late = false;
@@ -202,7 +203,7 @@ impl DataNode {
         if !first_epoch {
             // Append a no-op to open the epoch, so that logs of older epochs differ from here on.
             let no_op = Op { kind: OpKind::Read, key: 0 };
-            self.write_log(base.index, [Entry { epoch, request: None, op: no_op }].into(), out);
+            self.write_log(base.index, [Entry::new(epoch, None, no_op).written_at(now)].into(), out);
             self.store(out);
             self.propose_initial_in_sync(now, out);
             self.exclude_absent(now, out);

@@ -1,19 +1,21 @@
 //! The state machine of a data node in a master-standby system.
 //!
 //! ```text
-//!            silence             agreed          fenced           replayed
+//!            silence             agreed          fenced            started
 //!  Standby ──────────▶ Candidate ──────▶ Fencing ──────▶ Promoting ──────▶ Master
 //!     ▲                    │                                                  │
 //!     └──── heard again ───┘◀───── newer epoch, lease lost, handed over ──────┘
 //! ```
 //!
 //! - `standby`: receives heartbeats, follows the log, and detects the master's failure.
+//! - `apply`: applies the log on a standby, and replays the rest of it in a promotion.
 //! - `candidate`: requests votes, or pages the operator.
-//! - `promotion`: fences the old master, replays the log, and starts serving.
+//! - `promotion`: fences the old master, and starts serving.
 //! - `master`: heartbeats, lease, in-sync set, switchover.
 //! - `replication`: sends the log, tracks each standby's progress, and acknowledges writes.
 //! - `disk`: writes the log, and recovers from failed writes.
-//! - `resync`: full resync of a standby whose data is unusable.
+//! - `page_cache`: syncs the log only now and then.
+//! - `resync`: partial and full resyncs of a standby that has missed writes, or whose data is unusable.
 //! - `address`: how clients find the master.
 //! - `serve`: client requests, health checks, backups, gray failures, and poison writes.
 //! - `shared_storage`: shared storage, which replaces replication.
@@ -29,11 +31,13 @@
 //! master acknowledges a write only when its replication mode is satisfied.
 
 mod address;
+mod apply;
 mod candidate;
 mod disk;
 mod machines;
 mod managed;
 mod master;
+mod page_cache;
 mod promotion;
 mod reasons;
 mod replication;
@@ -47,6 +51,8 @@ mod wait;
 
 use std::rc::Rc;
 
+use apply::Applier;
+pub use apply::ApplyLag;
 pub use candidate::Candidate;
 use candidate::Election;
 pub(in crate::ha) use candidate::data_nodes_of;
@@ -97,7 +103,7 @@ pub enum State {
     Candidate(Candidate),
     /// Chosen as master, and making sure that the old master cannot write.
     Fencing(Fencing),
-    /// Starting the service and replaying the log.
+    /// Replaying the log and starting the service.
     Promoting(Promotion),
     /// Accepting writes.
     Master(Box<Master>),
@@ -127,6 +133,7 @@ pub struct DataNode {
     /// The user's delayed write. Its master replicates nothing from there on, until the delay is over.
     delayed_write: Option<Pos>,
     pub(in crate::ha) disk: Disk,
+    pub(in crate::ha) applier: Applier,
 
     gray: Gray,
     poisoned: bool,
@@ -138,7 +145,7 @@ pub struct DataNode {
 impl DataNode {
     pub(in crate::ha) fn new(config: Rc<Config>, me: MachineId, index: usize, durable: &Durable) -> Self {
         let log = durable.log.clone();
-        let last = log.last();
+        let (last, applier) = (log.last(), Applier::new(durable));
         Self {
             me,
             index,
@@ -161,7 +168,8 @@ impl DataNode {
             delayed_write: None,
             disk: Disk::new(durable),
             gray: Gray::new(durable),
-            poisoned: log.poison(last.index).is_some(),
+            poisoned: log.poison(applier.applied().unwrap_or(last.index)).is_some(),
+            applier,
             script: config.is_scripted().then(|| Box::new(Scripted::new(durable))),
             product: ProductState::new(&config, durable),
             config,
@@ -183,6 +191,9 @@ impl DataNode {
             Input::Closed { peer, reason } => self.closed(now, peer, reason, out),
             Input::Command(command) => self.command(now, command, out),
         }
+        if self.config.nodes.sync_interval_writes > 1 {
+            self.sync_log_if_due(now, self.shutdown.stopping, out);
+        }
         self.exit_if_stopped(now, stop_timed_out, out);
     }
 
@@ -190,6 +201,7 @@ impl DataNode {
         self.voter.detector = Detector::new(now);
         self.schedule_backup(out);
         self.gray.start(out);
+        self.start_applier(now, out);
         // Under a manager, the node waits for its assignment.
         if hooks::start(self, now, first, out) || self.is_managed() {
             return;
@@ -235,7 +247,12 @@ impl DataNode {
             Message::HeartbeatReply { epoch, round, granted } => {
                 self.heartbeat_reply(now, from, epoch, granted.then_some(round), out);
             }
-            Message::Follow { epoch, last, base } => self.follow(now, from, epoch, last, base, out),
+            Message::Follow { epoch, last, base, needs_log } => {
+                if !needs_log || self.offers_partial_resync(from, epoch, last, out) {
+                    self.follow(now, from, epoch, last, base, out);
+                }
+            }
+            Message::LogRemoved { epoch, missed } => self.on_log_removed(from, epoch, missed, out),
             Message::Append { epoch, before, entries, committed } => {
                 self.append(now, from, epoch, before, &entries, committed, out);
             }
@@ -276,9 +293,10 @@ impl DataNode {
             Timer::LeaseWait => self.lease_waited(now, out),
             Timer::Fence => self.fence_timer(now, out),
             Timer::Recovery => {
-                self.explain_start_up(out);
+                self.explain_end_of_stage(out);
                 self.recovered(now, out);
             }
+            Timer::Apply => self.apply_log(now, out),
             Timer::Degrade => self.degrade(now, out),
             Timer::Failback => self.failback(now, out),
             Timer::Switchover => self.switchover_failed(now, out),
@@ -300,6 +318,10 @@ impl DataNode {
             // The master may hold a lease that only the previous voters have granted.
             Command::BecomeVoter => self.voter.forget_grant(&self.config, now),
             Command::Stop => self.stop(now, out),
+            Command::PauseApply => self.pause_apply(out),
+            Command::ResumeApply => self.resume_apply(now, out),
+            Command::LargeWrite(apply_ms) => self.commit_large_write(now, apply_ms, out),
+            Command::Reinit => self.request_full_resync(out),
             _ => self.gray.command(command, out, |write, out| self.disk.pending.persist(write, AfterSync::Log(0), out)),
         }
     }

@@ -1,4 +1,4 @@
-//! Promotion of the chosen node: fence the old master, start the service, and replay the log.
+//! Promotion of the chosen node: fence the old master, replay the log, and start the service.
 
 use ha_lab_sim::{LocalTime, MachineId, Outbox};
 
@@ -46,14 +46,16 @@ pub struct Promotion {
 /// The stage of a promotion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Stage {
+    /// The node applies the writes that it has received.
+    Replaying,
     /// The service is starting, before the log is read from shared storage.
     Starting,
     /// The log is being read from shared storage.
     Reading,
-    /// The log is being replayed.
-    Replaying,
-    /// The log is replayed, but the node's vote for itself is not on disk yet.
-    Replayed,
+    /// The service prepares to take writes.
+    Recovering,
+    /// The service is ready, but the node's vote for itself is not on disk yet.
+    Recovered,
 }
 
 impl DataNode {
@@ -215,7 +217,7 @@ impl DataNode {
         self.fenced(now, FencedBy::Operator, out);
     }
 
-    /// Starts the service, now that the old master can no longer write.
+    /// Replays the log or starts the service, now that the old master can no longer write.
     fn fenced(&mut self, now: LocalTime, by: FencedBy, out: &mut Outbox<Ha>) {
         let State::Fencing(fencing) = &self.state else { return };
         let (epoch, shot, logs_read) = (fencing.epoch, fencing.shot, fencing.decided.logs_read);
@@ -224,15 +226,29 @@ impl DataNode {
         out.note(Note::Fenced { epoch, by });
         out.cancel_timer(Timer::Fence);
         out.cancel_timer(Timer::Canvass);
+        self.state =
+            State::Promoting(Promotion { epoch, logs_read, stage: Stage::Replaying, shot, has_address: false });
+        if !self.begin_replay(now, out) {
+            self.start_service(now, out);
+        }
+    }
+
+    fn start_service(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        self.apply_all(out);
         let start_up_us = self.config.nodes.standby.start_up_us + hooks::delay_promotion_us(self, now);
         let recovery_us = self.config.nodes.recovery_us;
-        // A local log is replayed as soon as the service has started. A log on shared storage must be read first.
+        // A log on shared storage must be read before the recovery.
         let (stage, pause) = match self.storage() {
             Some(_) => (Stage::Starting, start_up_us),
-            None => (Stage::Replaying, start_up_us + recovery_us),
+            None => (Stage::Recovering, start_up_us + recovery_us),
         };
-        self.state = State::Promoting(Promotion { epoch, logs_read, stage, shot, has_address: false });
-        out.note(Note::Promoting { epoch, last: self.log.last(), takes_us: start_up_us + recovery_us });
+        let State::Promoting(promotion) = &mut self.state else { return };
+        promotion.stage = stage;
+        out.note(Note::Promoting {
+            epoch: promotion.epoch,
+            last: self.log.last(),
+            takes_us: start_up_us + recovery_us,
+        });
         if pause == 0 {
             self.recovered(now, out);
         } else {
@@ -240,14 +256,15 @@ impl DataNode {
         }
     }
 
-    /// Advances the promotion after service start-up or log replay. The node must not write in this epoch until its
+    /// Advances the promotion after one of its stages. The node must not write in this epoch until its
     /// vote is on disk: after a crash it could forget the epoch and start it again.
     pub(super) fn recovered(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         if let State::Promoting(promotion) = &mut self.state {
             match promotion.stage {
+                Stage::Replaying => return self.start_service(now, out),
                 Stage::Starting => return self.mount(out),
                 Stage::Reading => return,
-                Stage::Replaying | Stage::Replayed => promotion.stage = Stage::Replayed,
+                Stage::Recovering | Stage::Recovered => promotion.stage = Stage::Recovered,
             }
             let (epoch, logs_read) = (promotion.epoch, promotion.logs_read);
             if self.election.own_epoch >= epoch {
@@ -265,7 +282,7 @@ impl DataNode {
     /// Like `renew_epoch`, but in the given epoch.
     pub(super) fn renew_epoch_as(&mut self, now: LocalTime, epoch: u32, has_address: bool, out: &mut Outbox<Ha>) {
         self.vote_for_self(epoch, out);
-        let stage = if self.storage().is_some() { Stage::Starting } else { Stage::Replayed };
+        let stage = if self.storage().is_some() { Stage::Starting } else { Stage::Recovered };
         self.state = State::Promoting(Promotion { epoch, logs_read: 0, stage, shot: 0, has_address });
         self.recovered(now, out);
     }

@@ -112,11 +112,13 @@ impl DataNode {
         });
     }
 
-    /// Reports that the timer of a promotion has run out, if that has waited for a cold standby to start.
-    pub(super) fn explain_start_up(&self, out: &mut Outbox<Ha>) {
-        let is_starting =
-            matches!(&self.state, State::Promoting(it) if it.stage == Stage::Starting || self.storage().is_none());
-        if is_starting && self.config.nodes.standby.start_up_us >= NOTABLE_START_UP_US {
+    /// Reports that the timer of a promotion has run out, if that has waited for a replay, or for a cold standby to start.
+    pub(super) fn explain_end_of_stage(&self, out: &mut Outbox<Ha>) {
+        let State::Promoting(promotion) = &self.state else { return };
+        let is_starting = promotion.stage == Stage::Starting || self.storage().is_none();
+        if promotion.stage == Stage::Replaying {
+            out.decides(|| (Decision::Replays, vec![Reason::Timer, Reason::Own(Role::Wins)]));
+        } else if is_starting && self.config.nodes.standby.start_up_us >= NOTABLE_START_UP_US {
             out.decides(|| (Decision::StartsUp, vec![Reason::Timer, Reason::Own(Role::Wins)]));
         }
     }

@@ -7,7 +7,7 @@ use ha_lab_sim::{LocalTime, MachineId, Outbox};
 use super::{DataNode, Master, Peer, State};
 use crate::ha::config::{Config, Decision, Durability, Fallback, MinReplicas, ReplicationMode};
 use crate::ha::limits::BATCH;
-use crate::ha::message::{Answer, Entry, Message, Op, Pos, RequestId, Timer};
+use crate::ha::message::{Answer, Entry, Message, Op, OpKind, Pos, RequestId, Timer};
 use crate::ha::note::{Note, StepDown};
 use crate::ha::own_value;
 use crate::ha::parts::write_quorum::{Confirmations, QuorumState};
@@ -73,7 +73,7 @@ impl DataNode {
         let before = self.log.last_index();
         let first = master.waiting.is_empty();
         master.waiting.push_back(Waiting { index: before + 1, id, attempt, from });
-        self.write_log(before, [Entry { epoch, request: Some(id), op }].into(), out);
+        self.write_log(before, [Entry::new(epoch, Some(id), op).written_at(now)].into(), out);
         if op.key == own_value::KEY {
             self.own_write_logged(id, out);
         }
@@ -87,6 +87,16 @@ impl DataNode {
                 self.send_log(index, out);
             }
         }
+        self.commit(now, out);
+    }
+
+    /// Appends a write that takes each standby `apply_ms` to apply. No client waits for it.
+    pub(super) fn commit_large_write(&mut self, now: LocalTime, apply_ms: u32, out: &mut Outbox<Ha>) {
+        let Some(master) = self.as_master().filter(|master| master.switching_to.is_none()) else { return };
+        let mut entry = Entry::new(master.epoch, None, Op { kind: OpKind::Write, key: 0 }).written_at(now);
+        entry.large_ms = apply_ms;
+        self.write_log(self.log.last_index(), [entry].into(), out);
+        (0..self.config.layout.data.len()).for_each(|index| self.send_log(index, out));
         self.commit(now, out);
     }
 
@@ -333,7 +343,7 @@ impl DataNode {
         let own = match self.config.nodes.replication.durability {
             _ if self.storage().is_some() => master.stored.has,
             Durability::Received => self.log.last_index(),
-            Durability::Synced => self.disk.synced,
+            Durability::Synced | Durability::Applied => self.disk.synced,
         };
         let upto = self.confirmations(master).commit_index(own, |standby| master.peers[standby].has);
         // Inherited entries commit only together with an entry of this epoch: a node that has that entry has all
@@ -363,7 +373,7 @@ impl DataNode {
             return; // warm start: the standbys are still connecting
         }
         // A standby in a full resync doesn't count yet.
-        let is_resyncing = |peer: &Peer| self.config.nodes.copy_us > 0 && peer.behind_us.is_none();
+        let is_resyncing = |peer: &Peer| self.config.resync_us() > 0 && peer.behind_us.is_none();
         let are_too_few = |MinReplicas { to_write, max_lag_us }| {
             let is_connected =
                 |peer: &&Peer| peer.linked && now.since(peer.heard_at) <= max_lag_us && !is_resyncing(peer);

@@ -181,7 +181,7 @@ impl DataNode {
 
     pub(super) fn take_backup(&mut self, out: &mut Outbox<Ha>) {
         self.schedule_backup(out);
-        let upto = self.committed.max(self.log.base_index());
+        let upto = self.committed.min(self.applied_index()).max(self.log.base_index());
         if !self.poisoned && self.voter.remembers && upto > 0 {
             let snapshot = Rc::new(self.log.snapshot(upto));
             self.disk.backup = Some(Rc::clone(&snapshot));
@@ -211,6 +211,7 @@ impl DataNode {
         let State::Restoring(snapshot, _) = &self.state else { return };
         let snapshot = Rc::clone(snapshot);
         let has_address = self.has_address();
+        self.apply_all(out);
         self.log = Log::from_snapshot((*snapshot).clone());
         self.disk.pending.truncate_log(0);
         self.disk.synced = 0;

@@ -65,13 +65,13 @@ impl DataNode {
         }
     }
 
-    /// Handles a successful mount and starts replaying the log.
+    /// Handles a successful mount and starts the recovery.
     pub(super) fn mounted(&mut self, now: LocalTime, epoch: u32, log: &Rc<Log>, out: &mut Outbox<Ha>) {
         let State::Promoting(promotion) = &mut self.state else { return };
         if promotion.epoch != epoch || promotion.stage != Stage::Reading {
             return;
         }
-        promotion.stage = Stage::Replaying;
+        promotion.stage = Stage::Recovering;
         self.log = (**log).clone();
         let last = self.log.last();
         self.election.newest_epoch = self.election.newest_epoch.max(last.epoch);

@@ -29,6 +29,10 @@ pub(in crate::ha) struct Standby {
     pub rebuild: Rebuild,
     /// Consecutive heartbeats that reported entries this node lacks, with none of them arriving.
     pub(super) starved_beats: u8,
+    /// The highest index that the master is known to have.
+    pub(super) master_end: u32,
+    /// Whether the master has removed entries that this node lacks, and it waits for the operator.
+    pub(super) needs_reinit: bool,
 }
 
 impl DataNode {
@@ -69,6 +73,7 @@ impl DataNode {
             return self.mark_caught_up(out); // there is nothing to catch up with
         }
         self.committed = self.committed.max(committed.min(self.standby.matched));
+        self.standby.master_end = self.standby.master_end.max(last.index);
         self.notice_caught_up(last, out);
         if self.standby.matched >= last.index || self.standby.rebuild == Rebuild::UnderWay {
             self.standby.starved_beats = 0;
@@ -152,6 +157,7 @@ impl DataNode {
         self.election.waits_for_all = false; // a serving master has already heard from all nodes
         self.election.votes_are_late = false;
         self.election.hold = None;
+        self.applier.cutoff = None;
         self.unmount();
         for timer in [Timer::Fence, Timer::LeaseWait, Timer::Recovery, Timer::Heartbeat] {
             out.cancel_timer(timer);
@@ -163,14 +169,22 @@ impl DataNode {
             self.standby.linked = false;
             self.standby.caught_up = false;
             self.standby.matched = self.log.base_index();
+            (self.standby.master_end, self.standby.needs_reinit) = (0, false);
             out.note(Note::Follows { master, epoch });
+            hooks::follows_new_master(self, out);
         }
         if !self.standby.linked {
             self.standby.linked = true;
             self.standby.starved_beats = 0;
-            hooks::connects(self);
-            out.stream(master, Message::Follow { epoch, last: self.log.last(), base: self.log.base_index() });
+            let is_reconnection = hooks::connects(self) || is_new_master;
+            self.request_log(master, epoch, is_reconnection, out);
         }
+    }
+
+    /// Asks the master for the entries after this log. Unless it `is_reconnection`, the real product would still be connected.
+    pub(super) fn request_log(&self, master: MachineId, epoch: u32, is_reconnection: bool, out: &mut Outbox<Ha>) {
+        let needs_log = is_reconnection && self.voter.remembers && !self.is_outdated();
+        out.stream(master, Message::Follow { epoch, last: self.log.last(), base: self.log.base_index(), needs_log });
     }
 
     /// Handles the failure detector's timeout.
@@ -182,7 +196,7 @@ impl DataNode {
         if !hooks::defers(self, now, Deferral::StillConnected, Timer::Silence, out) {
             self.voter.explain_timeout(&self.config, now, out);
             self.voter.suspect(now, out);
-            hooks::master_timed_out(self);
+            hooks::master_timed_out(self, now);
             self.start_failover(now, out);
         }
     }
@@ -234,8 +248,15 @@ impl DataNode {
             return self.explain_ignored_copy(from, out);
         }
         self.standby.starved_beats = 0;
+        let upto = before.index + entries.len() as u32;
+        self.standby.master_end = self.standby.master_end.max(upto);
         if self.is_copying() {
-            return; // the full copy includes these entries
+            // The full copy includes these entries.
+            if hooks::overflows_during_resync(self, now, entries, out) {
+                self.abort_resync();
+                self.resync_if_needed(now, from, out);
+            }
+            return;
         }
         let base = self.log.base();
         let logs_match = if before.index >= base.index {
@@ -256,11 +277,10 @@ impl DataNode {
                 index <= self.log.base_index() || self.log.get(index) == Some(entry)
             })
             .count();
-        let upto = before.index + entries.len() as u32;
         let is_empty = self.log.last_index() == 0 && !self.voter.remembers;
-        let has_diverged = self.log.last_index() > before.index + known as u32;
+        let has_diverged = self.applied_index() > before.index + known as u32;
         let needs_resync = known < entries.len() && (is_empty || has_diverged);
-        if (needs_resync || self.is_outdated()) && self.resync_if_needed(from, out) {
+        if (needs_resync || self.is_outdated()) && self.resync_if_needed(now, from, out) {
             return;
         }
         hooks::accepts_data(self, false);
@@ -271,15 +291,18 @@ impl DataNode {
         if self.is_outdated() {
             out.note(Note::Copied { pos: self.log.last() });
             self.end_resync(out);
+            self.apply_copy(self.standby.master_end, out);
         }
+        self.standby.needs_reinit = false;
         self.standby.matched = self.standby.matched.max(upto).min(self.log.last_index());
         self.committed = self.committed.max(committed.min(self.standby.matched));
+        self.apply_log(now, out);
         let reply = |received, synced| Message::AppendReply { epoch, received, synced };
         match self.config.nodes.replication.durability {
             Durability::Received => {
                 out.stream(from, reply(self.standby.matched, self.disk.synced.min(self.standby.matched)));
             }
-            Durability::Synced => {
+            Durability::Synced | Durability::Applied => {
                 let answer = AfterSync::Stream(from, reply(self.standby.matched, self.standby.matched));
                 if let Some(AfterSync::Stream(to, message)) = self.disk.pending.after_last(answer) {
                     self.reply_after_sync(to, message, out);
@@ -328,7 +351,7 @@ impl DataNode {
         if self.rejects_stale_epoch(from, epoch, Stale::Append, out) || !self.may_follow(now, from, epoch, out) {
             return;
         }
-        if !self.is_within_retention(snapshot) && self.resync_if_needed(from, out) {
+        if !self.is_within_retention(snapshot) && self.resync_if_needed(now, from, out) {
             return;
         }
         self.end_resync(out);
@@ -342,6 +365,7 @@ impl DataNode {
     }
 
     fn install(&mut self, snapshot: Rc<Snapshot>, committed: u32, out: &mut Outbox<Ha>) {
+        self.apply_all(out);
         self.log = Log::from_snapshot((*snapshot).clone());
         let upto = self.log.last_index();
         self.disk.synced = 0;

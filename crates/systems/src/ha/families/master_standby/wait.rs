@@ -32,7 +32,10 @@ impl DataNode {
             (Goal::Serve, _) => self.wait_for_promotion(query).unwrap_or_else(|| self.wait_for_decision(query)),
             (Goal::Copy | Goal::Vote(..), Some(hold)) if is_outside => Wait::Rule(Rule::Product(hold)),
             (Goal::Copy, _) if self.is_copying() => query.timer(Timeout::Restore, Timer::Restore),
-            (Goal::Copy, _) => Wait::each([self.wait_for_disk(), hooks::wait_for_newcomers(self)]),
+            (Goal::Copy, _) if self.needs_reinit() => Wait::Rule(Rule::NeedsReinit),
+            (Goal::Copy, _) => {
+                Wait::each([self.wait_for_disk(), hooks::wait_for_newcomers(self), self.wait_for_apply(query)])
+            }
             (Goal::Vote(..), _) if self.epoch_as_master().is_some() => self.wait_for_step_down(query),
             (Goal::Vote(candidate, last), _) => Wait::each([
                 self.wait_for_suspicion(query)
@@ -44,9 +47,8 @@ impl DataNode {
                 hooks::wait_for_no_preferred_member(self, query.now, candidate),
                 self.wait_for_stored_vote(),
             ]),
-            (Goal::Outrank(last), _) => {
-                Wait::NOTHING.possible_if(self.log.last() > last && self.config.is_candidate(self.index) && !is_outside)
-            }
+            (Goal::Outrank(last), _) => Wait::NOTHING
+                .possible_if(self.election_position() > last && self.config.is_candidate(self.index) && !is_outside),
             (Goal::Reject, _) => Wait::NOTHING.possible_if(self.gray.trouble == GrayFailure::Fails),
             (Goal::StepDown, _) => self.wait_for_step_down(query),
             (Goal::Announce(_), _) => Wait::Timer(Timeout::Dns, u64::from(DNS_UPDATE_BEATS) * self.heartbeat_us()),
@@ -70,7 +72,7 @@ impl DataNode {
     }
 
     fn wait_for_disk(&self) -> Wait {
-        let is_synced = self.config.nodes.replication.durability == Durability::Synced;
+        let is_synced = self.config.nodes.replication.durability != Durability::Received;
         Wait::DiskPerRequest
             .needed_if(self.storage().is_none() && (is_synced || self.disk.read_only && self.as_master().is_some()))
     }
@@ -110,7 +112,7 @@ impl DataNode {
             Wait::answers(needed.into(), self.machines(self.holders), Goal::Copy),
             self.wait_for_record().needed_if(self.config.agrees_in_sync()),
             // A standby that can answer is heard within the failure timeout, but may need a full resync.
-            Wait::Timer(Timeout::Reconnection, self.silence_limit_us() + self.config.nodes.copy_us),
+            Wait::Timer(Timeout::Reconnection, self.silence_limit_us() + self.config.resync_us()),
         ])
     }
 
@@ -166,8 +168,12 @@ impl DataNode {
     pub(in crate::ha) fn wait_for_promotion(&self, query: Query<'_>) -> Option<Wait> {
         Some(match &self.state {
             State::Fencing(fencing) => self.wait_for_fencing(fencing, query),
+            State::Promoting(promotion) if promotion.stage == Stage::Replaying => {
+                let start_us = self.config.nodes.standby.start_up_us + self.config.nodes.recovery_us;
+                Wait::each([query.timer(Timeout::Replay, Timer::Recovery), Wait::Timer(Timeout::Promotion, start_us)])
+            }
             State::Promoting(promotion) => {
-                // On shared storage, the replay's timer is set only once the log has been read.
+                // On shared storage, the recovery's timer is set only once the log has been read.
                 let is_unread = matches!(promotion.stage, Stage::Starting | Stage::Reading);
                 let left_us = if is_unread { self.config.nodes.recovery_us } else { 0 };
                 let mounted = self.storage().map_or(Wait::NOTHING, |storage| Wait::Answer(storage, Goal::Reply));
@@ -196,8 +202,9 @@ impl DataNode {
 
     /// Returns the wait for a failure of every node whose log is newer.
     pub(in crate::ha) fn wait_for_no_better_node(&self) -> Wait {
-        let is_older =
-            |node| Wait::Answer(node, Goal::Outrank(self.log.last())).fails().because(Holdback::Outranked(node));
+        let is_older = |node| {
+            Wait::Answer(node, Goal::Outrank(self.election_position())).fails().because(Holdback::Outranked(node))
+        };
         Wait::each(self.machines(self.holders).map(is_older))
     }
 
@@ -255,7 +262,7 @@ impl DataNode {
     fn wait_for_votes(&self) -> Wait {
         let voters = self.other_voters().into_iter().filter(|voter| self.is_voter(*voter));
         let needed = self.majority() - usize::from(self.is_voter(self.me));
-        let votes = Wait::answers(needed, voters, Goal::Vote(self.me, self.log.last()));
+        let votes = Wait::answers(needed, voters, Goal::Vote(self.me, self.election_position()));
         Wait::any([votes, hooks::wait_without_majority(self)])
     }
 }

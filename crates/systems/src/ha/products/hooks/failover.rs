@@ -9,6 +9,7 @@ pub(crate) use crate::ha::products::group_replication::election::{learned_end, w
 pub use crate::ha::products::group_replication::expel_detection;
 pub use crate::ha::products::mysql::monitor::deferral;
 pub(crate) use crate::ha::products::mysql::monitor::defers;
+pub(crate) use crate::ha::products::orchestrator::promotion_discards_unapplied;
 pub(crate) use crate::ha::products::pacemaker::{dies_with_requester, until_fencing_us};
 use crate::ha::products::patroni::postgresql;
 pub(crate) use crate::ha::products::patroni::postgresql::{has_kept_lock, is_demoted, replaces_itself};
@@ -17,8 +18,21 @@ use crate::ha::system::Ha;
 use crate::ha::wait::{Goal, Wait};
 
 /// Called on a standby whose failure detector has timed out.
-pub(crate) fn master_timed_out(node: &mut DataNode) {
+pub(crate) fn master_timed_out(node: &mut DataNode, now: LocalTime) {
     group_replication::expel_master(node);
+    orchestrator::limit_replay(node, now);
+}
+
+/// Called on a standby that follows another master. MHA and orchestrator start both of its replication threads.
+pub(crate) fn follows_new_master(node: &mut DataNode, out: &mut Outbox<Ha>) {
+    if node.config.has_external_monitor() {
+        node.end_pause(out);
+    }
+}
+
+/// Whether a delayed standby still waits out its delay when it is promoted. MySQL does, and PostgreSQL doesn't.
+pub(crate) fn promotion_keeps_delay(node: &DataNode) -> bool {
+    node.config.has_external_monitor()
 }
 
 /// Called on a standby whose master has announced its stop.

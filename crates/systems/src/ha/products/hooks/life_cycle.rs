@@ -36,6 +36,7 @@ pub(crate) fn takes_input(node: &mut DataNode, now: LocalTime, input: &Input<Ha>
         Input::Timer(Timer::Silence) if redis::has_sentinels(&node.config) => {
             node.abort_resync();
             redis::role::link_lost(node, now);
+            redis::psync::connection_ended(node, true);
         }
         Input::WriteFailed(ticket) if redis::persistence::is_saving_for_exit(node) => {
             redis::persistence::cancel_stop(node, *ticket, out);

@@ -55,6 +55,11 @@ impl Config {
         redis::runs(self) || self.has_external_monitor() || self.agent().is_some()
     }
 
+    /// Whether a standby that has missed more than the master's log keeps waits for the operator, as in PostgreSQL and MySQL.
+    pub fn resyncs_by_hand(&self) -> bool {
+        self.agent().is_some() || self.has_external_monitor()
+    }
+
     /// Whether a router's health check asks an agent beside the database, and not the database itself.
     pub(in crate::ha) fn checks_ask_agent(&self) -> bool {
         self.agent().is_some()

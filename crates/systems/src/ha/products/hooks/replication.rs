@@ -10,17 +10,20 @@ use crate::ha::parts::write_quorum::Confirmations;
 pub(crate) use crate::ha::products::group_replication::join::{wait_for_exchange, wait_for_newcomers};
 pub(crate) use crate::ha::products::kafka::isr::{announced_commit, may_join_in_sync, settled_index};
 use crate::ha::products::patroni::postgresql;
+pub(crate) use crate::ha::products::redis::full_sync::{overflows_during_resync, resync_begins};
+pub(crate) use crate::ha::products::redis::psync::needs_full_resync;
 use crate::ha::products::{group_replication, kafka, mysql, redis};
 use crate::ha::system::Ha;
 
 // ---- connections -------------------------------------------------------------------------------------
 
-/// Called on a standby before it connects to its master.
-pub fn connects(node: &mut DataNode) {
+/// Called on a standby before it connects to its master. Returns false if the real product would have kept its connection.
+pub fn connects(node: &mut DataNode) -> bool {
     mysql::monitor::reconnect(node);
     if redis::psync::lacks_offset(node) {
         redis::psync::need_full_resync(node);
     }
+    redis::psync::has_reconnected(node)
 }
 
 /// Called on the master when a standby connects.
@@ -33,6 +36,7 @@ pub(crate) fn standby_connected(node: &DataNode, now: LocalTime, standby: usize,
 pub(crate) fn disconnected(node: &mut DataNode, now: LocalTime, reason: CloseReason, out: &mut Outbox<Ha>) {
     if redis::has_sentinels(&node.config) {
         redis::role::link_lost(node, now);
+        redis::psync::connection_ended(node, reason != CloseReason::TimedOut);
     } else if reason != CloseReason::TimedOut {
         mysql::monitor::confirm_failure(node, now, out);
     }

@@ -70,7 +70,7 @@ fn readable_index(replica: &DataNode) -> u32 {
         Some(_) if replica.config.has_unawaited_isr() => super::own(replica).high_watermark,
         Some(_) => replica.acknowledged(),
         None if runs(&replica.config) => replica.committed,
-        None => replica.log.last_index(),
+        None => replica.applied_index(),
     }
 }
 

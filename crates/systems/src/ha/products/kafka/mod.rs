@@ -1,14 +1,12 @@
 //! Kafka without ZooKeeper. A broker is a cluster's worker, and a partition is a shard.
 //!
 //! - `isr`: the in-sync replicas and the high watermark.
-//! - `page_cache`: when writes reach the disk.
 //! - `broker`: how a broker starts and stops.
 //! - `controller`: how the controller elects leaders and treats a lost disk.
 
 pub mod broker;
 pub(crate) mod controller;
 pub(crate) mod isr;
-pub(crate) mod page_cache;
 
 use crate::ha::config::Config;
 use crate::ha::master_standby::DataNode;
@@ -23,7 +21,6 @@ pub struct Replica {
     high_watermark: u32,
     /// The brokers without a session, as a bit set.
     fenced: u8,
-    last_sync: Option<page_cache::LastSync>,
 }
 
 fn runs(config: &Config) -> bool {
@@ -44,9 +41,9 @@ impl Config {
 }
 
 impl Replica {
-    /// Returns the state of a node that has just started, if it is a broker, or syncs like one.
+    /// Returns the state of a node that has just started, if it is a broker.
     pub(in crate::ha::products) fn start(config: &Config, _: &Durable) -> Option<Self> {
-        (runs(config) || config.sync_interval_writes().is_some()).then(Self::default)
+        runs(config).then(Self::default)
     }
 }
 

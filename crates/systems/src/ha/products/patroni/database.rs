@@ -7,6 +7,7 @@ use ha_lab_sim::{Input, LocalTime};
 
 use super::rest::Purpose;
 use super::{Agent, Awaited, Ineligible, Patroni, candidates, postgresql};
+use crate::ha::master_standby::DataNode;
 use crate::ha::message::{Answer, Command, Message, OpKind, Timer};
 use crate::ha::note::{AgentNote, Note, StepDown};
 use crate::ha::system::Ha;
@@ -44,6 +45,7 @@ impl Patroni<'_> {
             Input::Timer(Timer::DatabaseStart) => {
                 self.agent.database = Database::Running;
                 self.out.note(Note::Agent(AgentNote::Started));
+                self.with_node(DataNode::apply_log);
                 self.wake();
             }
             // `/primary` reports who holds the lock, whatever the state of the database (`api.py`: `do_GET`).
@@ -64,7 +66,9 @@ impl Patroni<'_> {
             {
                 self.out.stream(from, Message::Response { id, attempt, answer: Answer::Done(version), epoch });
             }
-            Input::Message { body: Message::Shard(..) | Message::WhoHas, .. } if is_down => {}
+            Input::Message { body: Message::Shard(..) | Message::WhoHas, .. }
+            | Input::Command(Command::PauseApply | Command::ResumeApply)
+                if is_down => {}
             _ => return false,
         }
         true

@@ -130,6 +130,7 @@ pub fn halt(database: &mut DataNode, now: LocalTime, why: StepDown, out: &mut Ou
     database.state = State::Standby;
     own_mut(database).restarted_as_primary = false;
     database.abort_resync();
+    database.halt_applier(out);
     (database.voter.master, database.voter.suspects, database.standby.linked) = (None, true, false);
     for timer in [Timer::Silence, Timer::Fence, Timer::LeaseWait, Timer::Recovery, Timer::Heartbeat, Timer::Restore] {
         out.cancel_timer(timer);

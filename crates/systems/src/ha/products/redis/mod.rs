@@ -2,9 +2,11 @@
 //!
 //! - `role`: it is master or replica because a Sentinel says so.
 //! - `psync`: whether a replica can continue from its offset.
+//! - `full_sync`: the writes that pile up during a full resync.
 //! - `persistence`: what it keeps on its disk.
 //! - `shutdown`: what a master waits for when it stops.
 
+pub(crate) mod full_sync;
 pub mod persistence;
 pub(crate) mod psync;
 pub mod role;
@@ -24,6 +26,9 @@ pub struct Server {
     link_lost_at: Option<LocalTime>,
     /// Bit *n*: node *n* doesn't know this node's replication ID, so they can't continue from an offset.
     strangers: u8,
+    /// Whether the replication connection has been closed, or has reached `repl-timeout`.
+    is_disconnected: bool,
+    buffer: full_sync::Buffer,
     last_save: persistence::LastSave,
     /// The Sentinels that have reconnected during a stop, and sent nothing yet.
     new_connections: Vec<MachineId>,

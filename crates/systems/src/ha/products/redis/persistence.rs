@@ -67,7 +67,7 @@ pub(crate) fn start_persistence(server: &mut DataNode, now: LocalTime, first: bo
     if !first {
         out.note(Note::Sentinel(sentinel::Note::Loaded { index: server.log.last_index() }));
         // An empty replica has no replication offset to continue from.
-        if server.log.last_index() == 0 && server.config.nodes.copy_us > 0 {
+        if server.log.last_index() == 0 && server.config.resync_us() > 0 {
             server.standby.rebuild = Rebuild::Needed;
         }
     }

@@ -3,7 +3,7 @@
 //! A snapshot has the replication ID and offset, but an append-only file has neither (`server.c`: `loadDataFromDisk`). A node that
 //! starts from one has its data and a new ID. As a replica it needs a full resync, and as a master it makes its replicas do one.
 
-use ha_lab_sim::Outbox;
+use ha_lab_sim::{MachineId, Outbox};
 
 use super::Server;
 use crate::ha::config::Decision;
@@ -33,16 +33,33 @@ pub(crate) fn replication_offset(server: &DataNode) -> u32 {
     server.log.last_index().min(if lacks_offset(server) { 1 } else { u32::MAX })
 }
 
+/// Records the end of the simulated connection. Unless that `is_closed` for Redis too, the master's output buffer keeps what the
+/// replica misses, and the backlog doesn't matter.
+pub(crate) fn connection_ended(server: &mut DataNode, is_closed: bool) {
+    super::own_mut(server).is_disconnected |= is_closed;
+}
+
+/// Whether the connection that this node opens is a new one for Redis too.
+pub(crate) fn has_reconnected(server: &mut DataNode) -> bool {
+    server.product.get_mut::<Server>().is_none_or(|own| std::mem::take(&mut own.is_disconnected))
+}
+
+/// Whether a replica doesn't know this master's ID.
+pub(crate) fn needs_full_resync(server: &DataNode, replica: MachineId) -> bool {
+    server.config.layout.data_index(replica).is_some_and(|index| strangers(server) >> index & 1 == 1)
+}
+
 /// Tells a replica that asks to continue that it can't, if it doesn't know this master's ID.
 pub(crate) fn refuse_partial_resync(server: &DataNode, index: usize, out: &mut Outbox<Ha>) {
-    if strangers(server) >> index & 1 == 1 && server.config.nodes.copy_us > 0 {
-        out.stream(server.config.layout.data[index], Message::Sentinel(sentinel::Message::FullResync));
+    let replica = server.config.layout.data[index];
+    if needs_full_resync(server, replica) && server.config.resync_us() > 0 {
+        out.stream(replica, Message::Sentinel(sentinel::Message::FullResync));
     }
 }
 
 /// Makes the master's next entries start a full resync.
 pub(crate) fn need_full_resync(server: &mut DataNode) {
-    if server.standby.rebuild == Rebuild::None && server.config.nodes.copy_us > 0 {
+    if server.standby.rebuild == Rebuild::None && server.config.resync_us() > 0 {
         server.standby.rebuild = Rebuild::Needed;
     }
 }

@@ -38,7 +38,7 @@ use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox, Rng, Ticket};
 pub(crate) use instance::Instance;
 pub(in crate::ha) use message::brief;
 pub use message::{Abort, Message, Note, Report};
-pub use options::{MinReplicas, Sentinels};
+pub use options::{FullSync, MinReplicas, Sentinels};
 pub use persistence::{Fsync, Persistence, SavePoint, SavePoints};
 
 pub(in crate::ha) use self::instance::HELLO_US;

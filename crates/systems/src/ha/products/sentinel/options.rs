@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Persistence;
 use crate::ha::limits;
-use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, is_off, ms, part, seconds, up_to};
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, count, is_off, ms, part, seconds, up_to};
 
 /// Sentinels that monitor the master and its standbys, and run failovers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -33,6 +33,9 @@ pub struct Sentinels {
     /// What the Redis nodes save to disk. With `null`, they save every write, as with `appendonly yes` and `appendfsync always`.
     #[serde(skip_serializing_if = "is_off")]
     pub persistence: Option<Persistence>,
+    /// How long the transfer in a full resync takes, and how many writes the master buffers meanwhile.
+    #[serde(skip_serializing_if = "is_off")]
+    pub full_sync: FullSync,
 }
 
 impl Default for Sentinels {
@@ -46,6 +49,7 @@ impl Default for Sentinels {
             info_us: 10_000_000,
             min_replicas: None,
             persistence: None,
+            full_sync: FullSync::default(),
         }
     }
 }
@@ -60,6 +64,7 @@ impl HasOptions for Sentinels {
         seconds("info_us", MS, HOUR),
         part::<MinReplicas>("min_replicas"),
         part::<Persistence>("persistence"),
+        part::<FullSync>("full_sync"),
     ];
 }
 
@@ -82,4 +87,29 @@ impl Default for MinReplicas {
 
 impl HasOptions for MinReplicas {
     const OPTIONS: &'static [Field] = &[up_to("to_write", 1, limits::DATA_NODES - 1), seconds("max_lag_us", MS, HOUR)];
+}
+
+/// The transfer of a snapshot to a standby. The master buffers the writes that it takes meanwhile
+/// (`client-output-buffer-limit replica`). If they exceed a limit, the full resync starts again.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+pub struct FullSync {
+    /// How long it takes to save, send and load the snapshot. The transfer begins after `copy_us`.
+    pub transfer_us: Micros,
+    /// The number of buffered writes at which the master gives up at once. 0 means no limit.
+    pub hard_limit_writes: u32,
+    /// The number of buffered writes at which the master gives up after `soft_limit_us`. 0 means no limit.
+    pub soft_limit_writes: u32,
+    /// How long the buffer may stay at or above the soft limit.
+    pub soft_limit_us: Micros,
+}
+
+impl HasOptions for FullSync {
+    const OPTIONS: &'static [Field] = &[
+        seconds("transfer_us", 0, DAY),
+        count("hard_limit_writes", 0, 1_000_000_000),
+        count("soft_limit_writes", 0, 1_000_000_000),
+        seconds("soft_limit_us", 0, DAY),
+    ];
 }

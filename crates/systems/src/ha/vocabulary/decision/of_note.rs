@@ -3,7 +3,7 @@
 //! These matches have no wildcard, so that a new note doesn't compile until it is given a decision, or is listed as none.
 
 use super::Decision as D;
-use crate::ha::note::{AgentNote, Note};
+use crate::ha::note::{AgentNote, LagNote, Note};
 use crate::ha::sentinel;
 
 impl Note {
@@ -26,6 +26,7 @@ impl Note {
             Self::ShortOfStandbys { on: true } => D::LacksStandbys,
             Self::Degraded { on: true, .. } => D::StopsWaitingForStandbys,
             Self::Finished { outcome, .. } => D::EndsRequest(outcome),
+            Self::Lag(LagNote::Discarded { writes }) => D::DiscardsUnapplied { writes },
             Self::Agent(note) => return of_agent(note),
             Self::Sentinel(note) => return of_sentinel(note),
             crate::own_note!() => return self.own().decision(),
@@ -55,6 +56,7 @@ impl Note {
             | Self::Degraded { on: false, .. }
             | Self::ShortOfStandbys { on: false }
             | Self::Group(_)
+            | Self::Lag(_)
             | Self::Copying { .. }
             | Self::Copied { .. }
             | Self::CaughtUp { .. }

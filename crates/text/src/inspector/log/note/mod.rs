@@ -4,6 +4,7 @@
 //! the machine that wrote the note, and `at` is a log index.
 
 mod election;
+mod lag;
 mod promotion;
 mod replication;
 mod requests;
@@ -87,6 +88,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
             replication::rewound(lang, actor, to.index, (!names.has_probes).then_some(dropped))
         }
         Note::Copying { from, takes_us } => replication::copying(lang, actor, &name(from), takes_us),
+        Note::Lag(note) => lag::note(lang, actor, note, names),
         Note::Copied { pos } => replication::copied(lang, actor, pos.index),
         Note::CaughtUp { pos } => replication::caught_up(lang, actor, pos.index),
         Note::Poisoned { pos } => replication::poisoned(lang, actor, pos.index),

@@ -122,8 +122,8 @@ const NO_OP: Op = Op { kind: OpKind::Read, key: 0 };
 
 fn to_entry(epoch: u32, cmd: &Cmd) -> Entry {
     match *cmd {
-        Cmd::Write { request, op } => Entry { epoch, request, op },
-        Cmd::Order(_) | Cmd::Members(_) => Entry { epoch, request: None, op: NO_OP },
+        Cmd::Write { request, op } => Entry::new(epoch, request, op),
+        Cmd::Order(_) | Cmd::Members(_) => Entry::new(epoch, None, NO_OP),
     }
 }
 

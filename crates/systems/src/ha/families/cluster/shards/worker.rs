@@ -37,7 +37,7 @@ use crate::ha::parts::early_timer::EarlyTimer;
 use crate::ha::parts::shutdown::Stop;
 use crate::ha::patroni::Agent;
 use crate::ha::products::kafka::broker::Broker;
-use crate::ha::products::kafka::{isr, page_cache};
+use crate::ha::products::kafka::isr;
 use crate::ha::program::Program;
 use crate::ha::system::Ha;
 use crate::ha::wait::{Query, Wait};
@@ -175,7 +175,7 @@ impl Worker {
     fn sync_logs(&mut self, now: LocalTime, is_stopping: bool, out: &mut Outbox<Ha>) {
         if self.config.sync_interval_writes().is_some() {
             for shard in 0..self.config.shards() {
-                self.with_node(shard, out, |node, out| page_cache::sync_log_if_due(node, now, is_stopping, out));
+                self.with_node(shard, out, |node, out| node.sync_log_if_due(now, is_stopping, out));
             }
         }
     }

@@ -21,7 +21,7 @@ impl DataNode {
         if let Some(source) = self.voter.master.filter(|_| !self.shutdown.stopping) {
             self.program().waited_ticks = 0;
             let (epoch, last, base) = (self.voter.master_epoch, self.log.last(), self.log.base_index());
-            out.stream(source, Message::Follow { epoch, last, base });
+            out.stream(source, Message::Follow { epoch, last, base, needs_log: false });
         }
     }
 

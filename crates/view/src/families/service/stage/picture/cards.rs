@@ -49,7 +49,7 @@ impl Source<'_> {
         (card.form, card.detail) = (Form::Compact, card.line.clone());
         card.tag =
             card.tag.or(std::mem::take(&mut card.flags).into_iter().flatten().last().map(|flag| note(flag.word)));
-        card.control = card.control.filter(|control| *control == Control::Join);
+        card.control = card.control.filter(|control| matches!(control, Control::Join | Control::Reinit));
         let serves_reads = self.world.config().clients.reads_anywhere;
         if card.tone == Tone::Standby && !card.is_overdue && !serves_reads && !self.shows_numbers(card.machine) {
             card.line.clear();
