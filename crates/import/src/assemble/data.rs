@@ -104,6 +104,12 @@ impl Writer {
                 && (roles.proxy.is_none() || !name.starts_with("haproxy_"))
         };
         let mut block = block(product, nodes, self.lists.apply(&part, &table, is_listed).written);
+        // The lab's own Redis has neither limit.
+        for (name, default) in [("repl-backlog-size", "1mb"), ("client-output-buffer-limit", "256mb 64mb 60")] {
+            if product.setting(name).is_some() && block[name].is_null() {
+                block[name] = default.into();
+            }
+        }
         if let Some(ensemble) = ensemble {
             block["decision"]["manager"]["ensemble"] = ensemble;
         }

@@ -18,7 +18,7 @@ const SENTINEL_DIRECTIVES: [&str; 4] = [
     "sentinel failover-timeout ",
     "sentinel parallel-syncs ",
 ];
-const NODE_DIRECTIVES: [&str; 14] = [
+const NODE_DIRECTIVES: [&str; 16] = [
     "replicaof ",
     "slaveof ",
     "min-replicas-to-write ",
@@ -30,6 +30,8 @@ const NODE_DIRECTIVES: [&str; 14] = [
     "repl-timeout ",
     "cluster-enabled ",
     "repl-diskless-sync-delay ",
+    "repl-backlog-size ",
+    "client-output-buffer-limit ",
     "appendonly ",
     "appendfsync ",
     "save ",

@@ -30,6 +30,7 @@ const SETTINGS: [&str; 10] = [
     "synchronous_node_count",
     "pause",
 ];
+const APPLY_DELAY: &str = "recovery_min_apply_delay";
 const TIMINGS: [&str; 3] = ["ttl", "loop_wait", "retry_timeout"];
 /// The dynamic settings that affect failover, unless they are off.
 const UNMODELLED: [&str; 6] = [
@@ -204,6 +205,9 @@ impl File<'_> {
         }
 
         self.read_postgresql(section, part);
+        if let Some(postgresql) = section.get("postgresql") {
+            self.read_wal_retention(postgresql, part);
+        }
     }
 
     fn read_postgresql(&self, section: &Node, part: &mut Part) {
@@ -211,12 +215,41 @@ impl File<'_> {
         if let Some(node) = postgresql.get("use_pg_rewind").filter(|node| is_on(node)) {
             part.leave_out("use_pg_rewind", self.source.place(node.line));
         }
-        for (name, default) in [("synchronous_commit", "on"), ("synchronous_standby_names", "")] {
-            let node = postgresql.get("parameters").and_then(|parameters| parameters.get(name));
-            if let Some(node) = node.filter(|node| node.text().is_some_and(|text| text != default)) {
+        let parameter = |name| postgresql.get("parameters").and_then(|parameters| parameters.get(name));
+        self.set("synchronous_commit", parameter("synchronous_commit"), part);
+        for name in ["synchronous_standby_names", "max_slot_wal_keep_size"] {
+            if let Some(node) = parameter(name).filter(|node| is_on(node) && node.text() != Some("")) {
                 part.leave_out(name, self.source.place(node.line));
             }
         }
+    }
+
+    /// Reads how much WAL the primary keeps, which only the dynamic configuration decides.
+    fn read_wal_retention(&self, postgresql: &Node, part: &mut Part) {
+        let Some(use_slots) = postgresql.get("use_slots").filter(|node| !is_on(node)) else { return };
+        self.set("use_slots", Some(use_slots), part);
+        let parameter = |name| postgresql.get("parameters").and_then(|parameters| parameters.get(name));
+        // Before PostgreSQL 13, the size was a number of segments of 16 MB.
+        if let Some(node) = parameter("wal_keep_segments")
+            && let Some(segments) = node.text().and_then(|text| text.parse::<u32>().ok())
+        {
+            part.set("wal_keep_size", &format!("{}MB", u64::from(segments) * 16), self.source.place(node.line));
+        }
+        self.set("wal_keep_size", parameter("wal_keep_size"), part);
+    }
+
+    fn set(&self, name: &'static str, node: Option<&Node>, part: &mut Part) {
+        if let Some(node) = node
+            && let Some(text) = self.document.text(node)
+        {
+            part.set(name, &text, self.source.place(node.line));
+        }
+    }
+
+    /// Returns the node's delay, from its own section or else from the dynamic configuration.
+    fn apply_delay(&self) -> Option<&Node> {
+        let sections: [&[&str]; 2] = [&["postgresql"], &["bootstrap", "dcs", "postgresql"]];
+        sections.iter().find_map(|path| self.get(path)?.get("recovery_conf")?.get(APPLY_DELAY))
     }
 
     fn read_local(&self, is_running: bool, part: &mut Part) {
@@ -374,6 +407,11 @@ fn read_nodes(files: &[File], part: &mut Part) {
         let letters: Vec<&str> = nosync.iter().map(|(letter, _)| letter.as_str()).collect();
         part.set("nosync", &if nodes.len() > 1 { letters.join(" ") } else { "1".into() }, place.clone());
     }
+    let mut delays = vec![Part::new("patroni"); nodes.len()];
+    for (own, (_, file)) in delays.iter_mut().zip(&nodes) {
+        file.set(APPLY_DELAY, file.apply_delay(), own);
+    }
+    part.set_per_node(APPLY_DELAY, &delays, "0");
     if nodes.len() > 1 && tagged.len() == nodes.len() {
         part.defect(DefectKind::NoCandidate("nofailover"), tagged[0].clone(), None);
     }

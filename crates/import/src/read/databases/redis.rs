@@ -35,13 +35,13 @@ const KEYWORDS: [&str; 15] = [
     "min-replicas-to-write",
     "min-replicas-max-lag",
 ];
-const NODE_SETTINGS: [&str; 4] =
-    ["min-replicas-to-write", "min-replicas-max-lag", "repl-timeout", "repl-diskless-sync-delay"];
+const NODE_SETTINGS: [&str; 5] =
+    ["min-replicas-to-write", "min-replicas-max-lag", "repl-timeout", "repl-diskless-sync-delay", "repl-backlog-size"];
+const BUFFER_LIMIT: &str = "client-output-buffer-limit";
 const SENTINEL_SETTINGS: [&str; 3] = ["down-after-milliseconds", "failover-timeout", "parallel-syncs"];
 /// The directives that affect failover, each with the value at which the lab behaves the same.
-const UNMODELLED: [(&str, &str); 6] = [
+const UNMODELLED: [(&str, &str); 5] = [
     ("repl-ping-replica-period", "10"),
-    ("repl-backlog-size", "1mb"),
     ("repl-diskless-sync", "yes"),
     ("replica-serve-stale-data", "yes"),
     ("client-reconfig-script", ""),
@@ -354,6 +354,11 @@ fn read_node(source: &Source, lines: &[Directive], part: &mut Part) {
         let (value, place) = (&directive.arguments[0], source.place(directive.line));
         if let Some(name) = NODE_SETTINGS.iter().find(|name| **name == directive.name) {
             part.set(name, value, place);
+        } else if directive.name == BUFFER_LIMIT {
+            let is_of_replicas = |limit: &&[String]| matches!(limit[0].to_lowercase().as_str(), "replica" | "slave");
+            if let Some(limit) = directive.arguments.chunks(4).rfind(is_of_replicas) {
+                part.set(BUFFER_LIMIT, &limit[1..].join(" "), place);
+            }
         } else if directive.name == "cluster-enabled" && value.eq_ignore_ascii_case("yes") {
             note(part, DatabaseNote::RedisCluster(place));
         }
