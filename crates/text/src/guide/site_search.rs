@@ -75,3 +75,12 @@ pub fn opens(lang: Lang, title: &str) -> String {
 pub fn all_scenarios(lang: Lang, count: usize) -> String {
     say!(lang, "All {count} scenarios", "全部 {count} 个场景")
 }
+
+/// Says that the lab doesn't model a product's setting.
+pub fn unmodelled_setting(lang: Lang, product: &str, setting: &str) -> String {
+    say!(
+        lang,
+        "{product} has the setting {setting}, but the lab doesn't model it. You can run {product} without it.",
+        "{product} 有 {setting} 这项配置，但本实验室没有模拟它。你可以在不设置它的情况下运行 {product}。"
+    )
+}

@@ -73,13 +73,15 @@ pub struct Hit<'a> {
 pub struct SiteSearch {
     entries: Vec<Entry>,
     ranking: Ranking,
+    /// The products' settings that aren't modelled. They are found only by their whole names.
+    unmodelled: Vec<Entry>,
 }
 
 impl SiteSearch {
     /// Builds the index from the built-in scenarios, and from those of the [`files`] that `text_of` has.
     pub fn new<'a>(scenarios: &[Scenario], text_of: &dyn Fn(&str) -> Option<&'a str>) -> Self {
-        let (entries, synonyms) = sources::read(scenarios, text_of);
-        Self { ranking: Ranking::new(&entries, &synonyms), entries }
+        let (entries, synonyms, unmodelled) = sources::read(scenarios, text_of);
+        Self { ranking: Ranking::new(&entries, &synonyms), entries, unmodelled }
     }
 
     /// Returns the best results first.
@@ -95,7 +97,17 @@ impl SiteSearch {
             loose += usize::from(*is_loose);
             !is_loose || loose <= MAX_LOOSE
         };
-        self.ranking.rank(query).into_iter().filter(is_shown).take(MAX_RESULTS).map(hit).collect()
+        let mut hits: Vec<_> =
+            self.ranking.rank(query).into_iter().filter(is_shown).take(MAX_RESULTS).map(hit).collect();
+        for entry in self.unmodelled.iter().rev().filter(|entry| names_setting(query, &entry.names[0])) {
+            // A plain word, such as `backup`, is more often meant as the subject.
+            let is_plain = entry.names[0].chars().all(|letter| letter.is_ascii_lowercase());
+            let position =
+                if is_plain { hits.iter().take_while(|hit| !hit.is_loose).take(MAX_LOOSE).count() } else { 0 };
+            hits.insert(position, Hit { entry, excerpt: either(lang, &entry.text).to_owned(), is_loose: false });
+        }
+        hits.truncate(MAX_RESULTS);
+        hits
     }
 
     /// Returns the sentence that matches best, with its neighbours.
@@ -108,4 +120,13 @@ impl SiteSearch {
         let start = (0..=best).rfind(|start| !is_short(*start..end)).unwrap_or(0);
         sentences[start..end].concat().trim().to_owned()
     }
+}
+
+/// Whether a query is a setting's name, or has it as a word, unless that is a plain word too.
+fn names_setting(query: &str, setting: &str) -> bool {
+    let letters =
+        |text: &str| text.chars().filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase).collect::<String>();
+    let mut words = query.split(|it: char| !it.is_ascii_alphanumeric() && !"_-.".contains(it));
+    letters(query) == letters(setting)
+        || setting.contains(|it: char| !it.is_ascii_lowercase()) && words.any(|word| letters(word) == letters(setting))
 }

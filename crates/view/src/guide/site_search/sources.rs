@@ -5,7 +5,7 @@ use ha_lab_engine::lesson::markup::is_table_rule;
 use ha_lab_engine::lesson::{Importance, Lesson, built_in_lessons};
 use ha_lab_engine::scenario::products::{Product, products};
 use ha_lab_engine::scenario::{Scenario, Text, is_yaml, presets};
-use ha_lab_text::guide::site_search::{ResultKind, product_summary};
+use ha_lab_text::guide::site_search::{ResultKind, product_summary, unmodelled_setting};
 use ha_lab_text::{Lang, calculator};
 use ha_lab_theory::explore::Architecture;
 use serde::Deserialize;
@@ -55,11 +55,11 @@ pub fn files() -> impl Iterator<Item = &'static str> {
     [EXTRAS, GLOSSARY].into_iter().chain(chapters().iter().flat_map(|chapter| [chapter.en, chapter.zh]))
 }
 
-/// Returns the entries, and the lists of synonyms.
+/// Returns the entries, the lists of synonyms, and the entries of the settings that aren't modelled.
 pub(super) fn read<'a>(
     scenarios: &[Scenario],
     text_of: &dyn Fn(&str) -> Option<&'a str>,
-) -> (Vec<Entry>, Vec<Vec<String>>) {
+) -> (Vec<Entry>, Vec<Vec<String>>, Vec<Entry>) {
     let extras: Extras = text_of(EXTRAS).and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default();
     let terms = text_of(GLOSSARY).and_then(|text| Glossary::parse(text).ok()).map(|glossary| glossary.terms);
     let mut entries = of_scenarios(scenarios);
@@ -79,6 +79,7 @@ pub(super) fn read<'a>(
         }
     }
     entries.extend(products().iter().filter_map(|product| of_product(product, &extras)));
+    let unmodelled = products().iter().flat_map(|product| of_unmodelled_settings(product, &extras)).collect();
     entries.extend(of_levels(extras.levels));
     entries.extend(Architecture::ALL.map(of_architecture));
     for (kind, list) in [(ResultKind::Page, extras.pages), (ResultKind::NotModelled, extras.not_modelled)] {
@@ -98,7 +99,7 @@ pub(super) fn read<'a>(
             _ => {}
         }
     }
-    (entries, extras.synonyms)
+    (entries, extras.synonyms, unmodelled)
 }
 
 pub(super) fn destination(address: &str) -> Option<Destination> {
@@ -231,9 +232,27 @@ fn of_levels(Levels { title, keywords, list }: Levels) -> impl Iterator<Item = E
     })
 }
 
-fn of_product(product: &Product, extras: &Extras) -> Option<Entry> {
+fn address_of(product: &Product, extras: &Extras) -> String {
     let own = extras.products.iter().find(|(name, _)| *name == product.name).map(|(_, address)| address.clone());
-    let address = own.unwrap_or_else(|| format!("title: {}\ndatabase: {}", product.title, product.name));
+    own.unwrap_or_else(|| format!("title: {}\ndatabase: {}", product.title, product.name))
+}
+
+/// Returns an entry for each setting of a product that the lab doesn't model. Its only name is the setting's.
+fn of_unmodelled_settings(product: &Product, extras: &Extras) -> Vec<Entry> {
+    let Some(destination) = destination(&address_of(product, extras)) else { return Vec::new() };
+    let entry = |setting: &String| {
+        let text = both(|lang| unmodelled_setting(lang, &product.title, setting));
+        Entry {
+            names: vec![setting.clone()],
+            ..Entry::new(ResultKind::NotModelled, both(|_| setting.clone()), text, destination.clone())
+        }
+    };
+    // `postgresql` is a section of Patroni's file, but people who search for it mean the product.
+    product.not_modelled.iter().filter(|setting| !product.aliases.contains(setting)).map(entry).collect()
+}
+
+fn of_product(product: &Product, extras: &Extras) -> Option<Entry> {
+    let address = address_of(product, extras);
     let text = both(|lang| product_summary(lang, &product.title, product.complete, either(lang, &product.leaves_out)));
     Some(Entry {
         names: product.aliases.iter().chain([&product.name]).cloned().collect(),
