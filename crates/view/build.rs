@@ -4,10 +4,11 @@ use std::path::Path;
 use std::{env, fs};
 
 /// The sort keys of the chapters without a number. A name is part of an address, so chapters can't be renumbered.
-const POSITIONS: [(&str, &str); 9] = [
+const POSITIONS: [(&str, &str); 10] = [
     ("raft-election", "2a"),
     ("raft-log", "2aa"),
     ("your-write", "2b"),
+    ("lag", "2c"),
     ("locks", "3a"),
     ("service", "5a"),
     ("overload", "5b"),
