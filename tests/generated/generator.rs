@@ -1,9 +1,10 @@
 //! Generates a valid scenario from a seed: a system, its tiers, its clients, its zones, and then its faults.
 //!
 //! Consecutive seeds take the systems in turn, so even a small sample has them all. A setting or an event that makes the
-//! scenario invalid is left out. Services on Kubernetes have their own range of seeds.
+//! scenario invalid is left out. Lagging standbys and services on Kubernetes have their own ranges of seeds.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use ha_lab_engine::scenario::products::products;
@@ -15,9 +16,12 @@ use ha_lab_systems::ha::inspect::short_name;
 use crate::description::{Description, EVENT};
 use crate::kubernetes;
 use crate::options::{
-    APP_CALLS, APPS, CACHE, CHANGES, Choice, DATABASES, DEPENDENCY, ENVIRONMENT, EVENTS, INGRESSES, LAN,
-    LOAD_BALANCERS, RANDOM_FAULTS, ROUTERS,
+    APP_CALLS, APPS, CACHE, CHANGES, Choice, DATABASES, DEPENDENCY, ENVIRONMENT, EVENTS, INGRESSES, LAG_EVENTS,
+    LAGGING_DATABASES, LAN, LOAD_BALANCERS, RANDOM_FAULTS, ROUTERS,
 };
+
+/// The seeds that generate standbys which fall behind.
+pub const LAG_SEEDS: Range<u64> = 500_000..FIRST_KUBERNETES_SEED;
 
 /// The seeds from this one on generate services on Kubernetes.
 pub const FIRST_KUBERNETES_SEED: u64 = 1_000_000;
@@ -121,6 +125,7 @@ struct Generator {
     description: Description,
     until_s: u64,
     zones: &'static [&'static str],
+    has_lag: bool,
 }
 
 impl Generator {
@@ -130,7 +135,7 @@ impl Generator {
         let mut description = Description::default();
         description.set("seed", seed);
         description.set("until", format!("{until_s}s"));
-        Self { rng, description, until_s, zones: &[] }
+        Self { rng, description, until_s, zones: &[], has_lag: false }
     }
 
     fn chance(&mut self, percent: u64) -> bool {
@@ -179,7 +184,17 @@ impl Generator {
         if seed >= FIRST_KUBERNETES_SEED {
             return self.service_on_kubernetes(seed);
         }
+        if LAG_SEEDS.contains(&seed) {
+            return self.lagging_system(seed);
+        }
         self.system_with(seed, 45);
+    }
+
+    fn lagging_system(&mut self, seed: u64) {
+        self.draw("database/", LAGGING_DATABASES[seed as usize % LAGGING_DATABASES.len()]);
+        self.draw("", &[(100, "router", "discovery"), (100, "load", "10/s | 20/s"), (50, "clients/sites", "1")]);
+        self.draw("", &[(100, "clients/read", "50%"), (70, "clients/reads_anywhere", "true")]);
+        self.has_lag = true;
     }
 
     /// Draws a system. A database has tiers in front of it with this probability.
@@ -271,8 +286,13 @@ impl Generator {
         at_ms.sort_unstable();
         for at_ms in at_ms {
             loop {
-                let events =
-                    if scenario.kubernetes().is_some() && self.chance(60) { kubernetes::EVENTS } else { EVENTS };
+                let events = if scenario.kubernetes().is_some() && self.chance(60) {
+                    kubernetes::EVENTS
+                } else if self.has_lag && self.chance(75) {
+                    LAG_EVENTS
+                } else {
+                    EVENTS
+                };
                 let template = self.pick(events);
                 let words: Vec<_> = template.split(' ').map(|word| self.fill(word, &machines)).collect();
                 if self.add(&[(EVENT.to_owned(), format!("{at_ms}ms: {}", words.join(" ").trim_end()))]) {
@@ -314,7 +334,7 @@ fn every_product_option_and_event_can_be_generated() {
     let service = [("load_balancers/nodes", "2"), ("app/nodes", "3"), ("database/standby/serves_reads", "true")];
     let tables = [ROUTERS, APPS, APP_CALLS, CACHE, DEPENDENCY, ENVIRONMENT, LAN, RANDOM_FAULTS, kubernetes::CLUSTER];
     let tables = (tables.iter().chain(INGRESSES).map(|table| ("", *table, &service[..])))
-        .chain(DATABASES.iter().map(|table| ("database/", *table, &[][..])))
+        .chain(DATABASES.iter().chain(LAGGING_DATABASES).map(|table| ("database/", *table, &[][..])))
         .chain(LOAD_BALANCERS.iter().map(|table| ("load_balancers/", *table, &[][..])));
     let mut unlisted: BTreeSet<&str> = products().iter().map(|product| product.name.as_str()).collect();
     let mut mistakes = Vec::new();
@@ -339,7 +359,7 @@ fn every_product_option_and_event_can_be_generated() {
         "dns: true\napp: 2\ndatabase: patroni\nzones: [east, west]\n",
         "kubernetes: 3\napp: 2\nzones: [east, west]\n",
     ];
-    for template in EVENTS.iter().chain(CHANGES).chain(kubernetes::EVENTS) {
+    for template in EVENTS.iter().chain(CHANGES).chain(LAG_EVENTS).chain(kubernetes::EVENTS) {
         let fill = |server| {
             let names = [("SERVER", server), ("SERVER", "B"), ("NODE", "A"), ("MACHINE", "C"), ("MACHINE", "B")];
             let others = [("ZONE", "east"), ("ZONE", "west"), ("FOR", "for 1s")];

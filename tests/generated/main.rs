@@ -15,6 +15,7 @@ mod description;
 mod drawing;
 mod generator;
 mod kubernetes;
+mod lag;
 mod naive;
 mod numbers;
 mod omission;

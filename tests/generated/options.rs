@@ -317,3 +317,72 @@ pub const CHANGES: &[&str] = &[
     "set app.nodes=5",
     "drain ZONE FOR",
 ];
+
+/// The systems whose standbys fall behind. The paths are below `database`.
+pub const LAGGING_DATABASES: &[&[Choice]] = &[
+    &[
+        (100, "nodes", "2 | 3 | 3 | 4"),
+        (70, "apply/write", "20ms | 150ms | 500ms"),
+        (30, "apply/workers", "2 | 4"),
+        (30, "apply/delays", "[0s, 2s] | [0s, 0s, 4s]"),
+        (60, "replication/mode", "async | async | sync"),
+        (25, "replication/durability", "applied"),
+        (30, "decision", "alone | {operator: {reaction_lo: 2s, reaction_hi: 5s}}"),
+        (25, "log_writes", "10"),
+        (20, "copy", "2s"),
+        (100, "standby/serves_reads", "true"),
+    ],
+    &[
+        (100, "product", "patroni"),
+        (100, "ttl", "20s"),
+        (100, "loop_wait", "2s"),
+        (100, "retry_timeout", "3s"),
+        (70, "apply/write", "20ms | 300ms"),
+        (40, "recovery_min_apply_delay", "[0s, 3s, 0s]"),
+        (40, "synchronous_mode", "on"),
+        (40, "synchronous_commit", "remote_apply | remote_write | local"),
+        (100, "standby/serves_reads", "true"),
+    ],
+    &[
+        (100, "product", "mha"),
+        (100, "ping_interval", "1s"),
+        (70, "apply/write", "20ms | 300ms"),
+        (30, "replica_parallel_workers", "4"),
+        (30, "SOURCE_DELAY", "[0, 3, 0]"),
+        (30, "sync_binlog", "0 | 10"),
+        (40, "rpl_semi_sync_master_enabled", "true"),
+        (100, "standby/serves_reads", "true"),
+    ],
+    &[
+        (100, "product", "orchestrator"),
+        (100, "InstancePollSeconds", "1s"),
+        (100, "slave_net_timeout", "2s"),
+        (30, "nodes", "2"),
+        (70, "apply/write", "20ms | 300ms"),
+        (30, "SOURCE_DELAY", "[0, 3]"),
+        (40, "DelayMasterPromotionIfSQLThreadNotUpToDate", "true"),
+        (100, "standby/serves_reads", "true"),
+    ],
+    &[
+        (100, "product", "redis-sentinel"),
+        (100, "down-after-milliseconds", "3000"),
+        (100, "repl-backlog-size", "16kb | 64kb"),
+        (60, "decision/sentinels/full_sync/transfer", "1s | 5s"),
+        (40, "client-output-buffer-limit", "replica 16kb 0 0"),
+    ],
+];
+
+/// The events that only systems with a replicated log take.
+pub const LAG_EVENTS: &[&str] = &[
+    "pause_apply B FOR",
+    "pause_apply NODE FOR",
+    "large_write 3s",
+    "large_write 12s",
+    "reinit NODE",
+    "kill master",
+    "kill master",
+    "stop NODE for 8s",
+    "isolate NODE FOR",
+    "switchover",
+    "promote NODE",
+];

@@ -523,15 +523,15 @@ fn the_breakdown_of_an_open_outage_is_consistent_with_the_final_one() {
     let alone = r#"{ "version": 1, "system": { "single_node": {} }, "faults": { "scheduled": [
         { "at_us": 4000000, "do": { "machine_crash": { "on": "master" } } },
         { "at_us": 9500000, "do": { "restart": { "on": { "node": 0 } } } } ] } }"#;
-    let built_in = ["crash", "gray-failure", "leader-crash", "worker-crash", "planned-switchover"];
+    let built_in = ["crash", "gray-failure", "leader-crash", "worker-crash", "planned-switchover", "slow-replay"];
     let built_in = built_in.map(|name| scenario::preset(name).expect("a built-in scenario").json);
     for json in built_in.into_iter().chain([alone]) {
         let mut player = Player::new(scenario::parse(json).expect("a valid scenario"));
         player.seek(SimTime::from_us(40 * SECOND));
         let finished = player.metrics_recorder().outages()[0].clone();
         let parts = |phases: Phases| {
-            let Phases { detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us } = phases;
-            [detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us]
+            let Phases { detect_us, decide_us, fence_us, promote_us, redirect_us, resume_us, repair_us, .. } = phases;
+            [detect_us, decide_us, fence_us, phases.replay_us, promote_us, redirect_us, resume_us, repair_us]
         };
         let mut observed = 0;
         for at in (finished.started.us()..finished.ended.expect("the outage has ended").us()).step_by(250_000) {

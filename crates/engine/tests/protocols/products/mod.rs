@@ -7,6 +7,7 @@ mod deployments;
 mod group_replication;
 mod kafka;
 mod kubernetes;
+mod lag;
 mod mongodb;
 mod monitors;
 mod pacemaker;
