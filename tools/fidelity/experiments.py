@@ -4,9 +4,12 @@ import os
 import sys
 from pathlib import Path
 
-from generated.installed import PYTHON, check_machine, needed_by
+from generated.installed import LAG_DEBIAN, LAG_PROGRAMS, PYTHON, check_machine, needed_by
 
 if __name__ == "__main__":
-    check_machine(needed_by(sys.argv[2:]))
+    if sys.argv[1] == "lag":
+        check_machine(LAG_PROGRAMS, LAG_DEBIAN)
+    else:
+        check_machine(needed_by(sys.argv[2:]))
     os.chdir(Path(__file__).parent)
     os.execv(PYTHON, [str(PYTHON), "-Bm", f"generated.{sys.argv[1]}", *sys.argv[2:]])

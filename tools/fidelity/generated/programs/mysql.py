@@ -8,7 +8,7 @@ import pymysql
 from experiment import wait_for
 
 from ..installed import MYSQLD
-from ..system import FAULTS, Group, Settings, lines
+from ..system import FAULTS, Group, Settings, System, lines
 
 COMMAND = (str(MYSQLD), "--defaults-file=/run/my.cnf")
 SET_UP_S = 60
@@ -39,6 +39,29 @@ def uuid(host: int) -> str:
     return f"00000000-0000-0000-0000-{host:012}"
 
 
+def query(host: str, *statements: str, timeout_s: float = SET_UP_S) -> list[Any] | None:
+    """Returns the first column of the last statement's rows, or `None` after an error."""
+    timeouts: dict[str, Any] = {"connect_timeout": timeout_s, "read_timeout": timeout_s}
+    try:
+        with pymysql.connect(host=host, user="lab", autocommit=True, ssl_disabled=True, **timeouts) as session:
+            cursor = session.cursor()
+            for statement in statements:
+                cursor.execute(statement)
+            return [row[0] for row in cursor.fetchall()]
+    except pymysql.Error:
+        return None
+
+
+def initialize(system: System, command: tuple[str, ...]) -> None:
+    """Gives every node an empty data directory with the account `lab`, and its own UUID."""
+    first = system.machines["A"]
+    first.read(*command, "--initialize-insecure", f"--init-file={first.write('account.sql', ACCOUNT)}")
+    for name in system.nodes:
+        if name != "A":
+            shutil.copytree(first.files / "run/mysql", system.machines[name].files / "run/mysql")
+        system.machines[name].write("mysql/auto.cnf", f"[auto]\nserver-uuid={uuid(system.hosts()[name])}\n")
+
+
 class GroupReplication(Group):
     CHOICES: ClassVar = {"nodes": (3, 3, 4), "group_replication_member_expel_timeout": (0, 5, 5, 18)}
     VERSION = (str(MYSQLD), "--version")
@@ -67,26 +90,10 @@ class GroupReplication(Group):
         self.machines[name].start(*COMMAND, "--super-read-only")
 
     def query(self, name: str, *statements: str, timeout_s: float = SET_UP_S) -> list[Any] | None:
-        """Returns the first column of the last statement's rows, or `None` after an error."""
-        timeouts: dict[str, Any] = {"connect_timeout": timeout_s, "read_timeout": timeout_s}
-        try:
-            with pymysql.connect(
-                host=self.address(name), user="lab", autocommit=True, ssl_disabled=True, **timeouts
-            ) as session:
-                cursor = session.cursor()
-                for statement in statements:
-                    cursor.execute(statement)
-                return [row[0] for row in cursor.fetchall()]
-        except pymysql.Error:
-            return None
+        return query(self.address(name), *statements, timeout_s=timeout_s)
 
     def set_up(self) -> None:
-        first = self.machines["A"]
-        first.read(*COMMAND, "--initialize-insecure", f"--init-file={first.write('account.sql', ACCOUNT)}")
-        for name, host in self.hosts().items():
-            if name != "A":
-                shutil.copytree(first.files / "run/mysql", self.machines[name].files / "run/mysql")
-            self.machines[name].write("mysql/auto.cnf", f"[auto]\nserver-uuid={uuid(host)}\n")
+        initialize(self, COMMAND)
         for name in self.nodes:
             self.join(name)
         tables = ("create database if not exists t", "create table t.t (n int primary key)", "select 1")

@@ -1,0 +1,1 @@
+"""Experiments on replication lag and resyncs."""
