@@ -39,7 +39,7 @@ fn add(document: &mut Value, saved: &Value, complete: &Value, options: &[Field])
     let Some(fields) = document.as_object_mut() else { return };
     for option in options.iter().filter(|option| complete.get(option.name).is_some()) {
         let Some(saved) = saved.get(option.name) else {
-            fields.entry(option.name).or_insert_with(|| off(option));
+            fields.entry(option.name).or_insert_with(|| off(option, &complete[option.name]));
             continue;
         };
         if let (FieldType::Part(inner), Some(part)) = (option.holds, fields.get_mut(option.name)) {
@@ -48,13 +48,14 @@ fn add(document: &mut Value, saved: &Value, complete: &Value, options: &[Field])
     }
 }
 
-/// Returns the value of an option that is off.
-fn off(option: &Field) -> Value {
+/// Returns the value of an option that is off. A part that can't be null has its `defaults`.
+fn off(option: &Field, defaults: &Value) -> Value {
     match option.holds {
         FieldType::Flag => false.into(),
         FieldType::Number { .. } if option.when_on.is_none() => 0.into(),
         FieldType::Length(_) => Value::Array(Vec::new()),
-        FieldType::Number { .. } | FieldType::Part(_) => Value::Null,
+        FieldType::Number { .. } => Value::Null,
+        FieldType::Part(_) => defaults.clone(),
     }
 }
 
@@ -95,7 +96,10 @@ mod tests {
     fn an_invalid_document_keeps_its_values() {
         let mut document = json!({"system": {"master_standby": {"copy_us": "soon"}}, "machines": {}, "clients": {}});
         add_omitted_options(&mut document);
-        let nodes = json!({"copy_us": "soon", "never_promoted": 0, "min_replicas": null, "monitor": null, "replica_priorities": []});
+        let nodes = json!({
+            "copy_us": "soon", "never_promoted": 0, "min_replicas": null, "monitor": null, "replica_priorities": [],
+            "apply": {"write_us": 0, "workers": 1, "delays_us": []}, "log_writes": null, "sync_interval_writes": 0,
+        });
         assert_eq!(document["system"], json!({"master_standby": nodes}));
         assert_eq!(document["machines"], json!({"names": [], "assumed": [], "supervisor": null}));
         assert_eq!((document.get("service"), document.get("network")), (Some(&Value::Null), None));
