@@ -178,7 +178,8 @@ pub fn between(layout: &Layout, from: MachineId, to: MachineId, names: &Names, l
 }
 
 /// Returns the buttons for the whole system.
-pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Vec<ActionButton> {
+pub fn on_system(config: &Config, zones: usize, names: &Names, lang: Lang) -> Vec<ActionButton> {
+    let layout = &config.layout;
     let menu = Menu { zones: zones as u8, ..Menu::of(Target::Master) };
     let is_like_etcd =
         [Some(names.terminology), names.manager.map(|(terminology, _)| terminology)].contains(&Some(Terminology::Raft));
@@ -187,6 +188,7 @@ pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Ve
             Action::MoveTraffic { .. } => return zones > 0,
             // A tier's panel has these.
             Action::Set { .. } | Action::Scale { .. } => return false,
+            _ if !action.suits(config) => return false,
             _ => {}
         }
         is_like_etcd && matches!(targets, TargetsMut::Manager)
@@ -281,7 +283,7 @@ mod tests {
         let config = scenario.config(1);
         let layout = &config.layout;
         let names = Names::of(&config);
-        let mut buttons = on_system(layout, scenario.network.zones.len(), &names, Lang::En);
+        let mut buttons = on_system(&config, scenario.network.zones.len(), &names, Lang::En);
         for (machine, _) in layout.parts() {
             buttons.extend(on_machine(&config, machine, Lang::En));
             if machine.index() > 0 {

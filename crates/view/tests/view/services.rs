@@ -300,8 +300,12 @@ fn menus_offer_only_the_actions_that_apply() {
     }
     let on_system = |name| {
         let player = Player::new(built_in(name));
-        let buttons =
-            actions::on_system(player.run().layout(), player.scenario().network.zones.len(), &names(&player), Lang::En);
+        let buttons = actions::on_system(
+            player.world().config(),
+            player.scenario().network.zones.len(),
+            &names(&player),
+            Lang::En,
+        );
         ["Cut the zone link", "Move the traffic"].map(|action| buttons.iter().any(|button| button.label.name == action))
     };
     assert_eq!([on_system("two-zones"), on_system("crash")], [[true; 2], [false; 2]]);

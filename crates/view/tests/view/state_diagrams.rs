@@ -100,7 +100,7 @@ fn transitions_of(seed: u64) -> Transitions {
             let (on, to) = (machine(), machine());
             let list = match rng.below(4) {
                 0 if on != to => actions::between(&config.layout, on, to, &names, Lang::En),
-                1 => actions::on_system(&config.layout, scenario.network.zones.len(), &names, Lang::En),
+                1 => actions::on_system(&config, scenario.network.zones.len(), &names, Lang::En),
                 _ => actions::on_machine(&config, on, Lang::En),
             };
             // Kubernetes' Service has no faults of its own.
