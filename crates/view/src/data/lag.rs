@@ -55,7 +55,7 @@ fn lag_of(player: &Player, id: MachineId) -> Option<Lag> {
     let (config, (node, lag)) = (player.world().config(), node_on(player.world(), id)?);
     let delay_us = config.nodes.apply.delay_us(config.layout.data_index(id)?);
     let is_large =
-        || node.log().entries_after(node.applied_index()).find(|it| it.is_write()).is_some_and(|it| it.large_ms > 0);
+        || node.log().entries_after(node.applied_index()).find(|it| it.is_write()).is_some_and(|it| it.large_us() > 0);
     Some(match lag.map_or(0, |lag| lag.behind_us) {
         _ if node.as_master().is_some() => return None,
         _ if node.needs_reinit() => Lag::NeedsReinit,

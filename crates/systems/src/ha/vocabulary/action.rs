@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use crate::ha::kubernetes::Release;
 use crate::ha::limits;
 use crate::ha::message::{Command, Timer};
-use crate::ha::options::{DAY, Field, MS, SECOND, Unit, fields, length, ms, number, seconds, up_to};
+use crate::ha::options::{DAY, Field, HOUR, MS, SECOND, Unit, fields, length, ms, number, seconds, up_to};
 use crate::ha::system::Ha;
 pub use crate::ha::vocabulary::setting::{Setting, SettingValue};
 pub use crate::ha::vocabulary::target::Target;
@@ -426,7 +426,7 @@ pub enum Action {
     },
     /// The master commits one large transaction. Each standby applies it, and later writes become visible only after it.
     LargeWrite {
-        /// How long each standby takes to apply it.
+        /// How long each standby takes to apply it. It is rounded up to a tenth of a second.
         apply_us: u64,
     },
     /// The operator replaces a standby's data with a full copy from the master (`patronictl reinit`).
@@ -450,7 +450,7 @@ pub const AMOUNTS: &[Field] = &[
     fields("slow_disk", &[number("permille", 1, 1_000_000, Unit::Times)]),
     fields("loss", &[number("ppm", 0, 1_000_000, Unit::Ppm)]),
     fields("delay", &[ms("latency_us", 0, 60 * SECOND), ms("jitter_us", 0, 60 * SECOND)]),
-    fields("large_write", &[seconds("apply_us", MS, DAY)]),
+    fields("large_write", &[seconds("apply_us", 100 * MS, HOUR)]),
     fields("zone_down", &[up_to("zone", 0, ZONES - 1)]),
     fields("zone_up", &[up_to("zone", 0, ZONES - 1)]),
     fields("cut_zones", &[up_to("between[]", 0, ZONES - 1)]),
@@ -665,7 +665,7 @@ impl Action {
             Self::ResumeApply { on } => repair(inject(Command::ResumeApply), Node(on)),
             // The master is only known at run time.
             Self::LargeWrite { apply_us } => {
-                one_shot(inject(Command::LargeWrite(apply_us.div_ceil(1_000) as u32)), None, Nodes)
+                one_shot(inject(Command::LargeWrite(apply_us.div_ceil(100_000) as u32 * 100)), None, Nodes)
             }
             Self::PoisonWrite => one_shot(inject(Command::SendPoison), None, Client),
             Self::RestoreBackup { on } => repair(inject(Command::Restore), Node(on)),

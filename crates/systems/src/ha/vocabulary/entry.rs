@@ -72,14 +72,25 @@ pub struct Entry {
     pub op: Op,
     /// The master's clock when it wrote the entry, in milliseconds. It wraps around.
     written_ms: u32,
-    /// For a large write, which has no request: how long a standby takes to apply it, in milliseconds. Otherwise 0.
-    pub large_ms: u32,
+    /// [`Self::large_us`] in tenths of a second. A wider number would make every log a fifth larger.
+    large_tenths: u16,
 }
 
 impl Entry {
     /// Creates an entry without a time.
     pub const fn new(epoch: u32, request: Option<RequestId>, op: Op) -> Self {
-        Self { epoch, request, op, written_ms: 0, large_ms: 0 }
+        Self { epoch, request, op, written_ms: 0, large_tenths: 0 }
+    }
+
+    /// Creates a write without a request, which takes a standby `apply_ms` to apply.
+    pub(in crate::ha) fn large(epoch: u32, apply_ms: u32) -> Self {
+        let large_tenths = u16::try_from(apply_ms.div_ceil(100)).unwrap_or(u16::MAX);
+        Self { large_tenths, ..Self::new(epoch, None, Op { kind: OpKind::Write, key: 0 }) }
+    }
+
+    /// Returns how long a standby takes to apply a large write, or 0 for any other entry.
+    pub fn large_us(&self) -> Micros {
+        Micros::from(self.large_tenths) * 100_000
     }
 
     /// Returns the entry with the time at which the master writes it. Rounding up keeps a delay from ending early.
@@ -100,7 +111,7 @@ impl Entry {
 
     /// Whether the entry is a user's write or a large write, and not a probe or a no-op.
     pub fn is_write(&self) -> bool {
-        self.large_ms > 0 || self.request.is_some_and(|id| !id.is_probe)
+        self.large_tenths > 0 || self.request.is_some_and(|id| !id.is_probe)
     }
 
     pub(in crate::ha) fn is_probe(&self) -> bool {

@@ -12,7 +12,7 @@ pub enum LagNote {
         /// The last index applied. `None` if the standby applies each entry at once from now on.
         index: Option<u32>,
     },
-    /// A promotion, a new master or a full resync has ended the standby's pause.
+    /// A promotion, a new master, a full resync or the product's agent has ended the standby's pause.
     PauseEnded,
     /// The node has been chosen as master, and first applies the writes that it has.
     Replaying {

@@ -7,7 +7,7 @@ use ha_lab_sim::{LocalTime, MachineId, Outbox};
 use super::{DataNode, Master, Peer, State};
 use crate::ha::config::{Config, Decision, Durability, Fallback, MinReplicas, ReplicationMode};
 use crate::ha::limits::BATCH;
-use crate::ha::message::{Answer, Entry, Message, Op, OpKind, Pos, RequestId, Timer};
+use crate::ha::message::{Answer, Entry, Message, Op, Pos, RequestId, Timer};
 use crate::ha::note::{Note, StepDown};
 use crate::ha::own_value;
 use crate::ha::parts::write_quorum::{Confirmations, QuorumState};
@@ -93,8 +93,7 @@ impl DataNode {
     /// Appends a write that takes each standby `apply_ms` to apply. No client waits for it.
     pub(super) fn commit_large_write(&mut self, now: LocalTime, apply_ms: u32, out: &mut Outbox<Ha>) {
         let Some(master) = self.as_master().filter(|master| master.switching_to.is_none()) else { return };
-        let mut entry = Entry::new(master.epoch, None, Op { kind: OpKind::Write, key: 0 }).written_at(now);
-        entry.large_ms = apply_ms;
+        let entry = Entry::large(master.epoch, apply_ms).written_at(now);
         self.write_log(self.log.last_index(), [entry].into(), out);
         (0..self.config.layout.data.len()).for_each(|index| self.send_log(index, out));
         self.commit(now, out);

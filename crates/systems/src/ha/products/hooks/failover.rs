@@ -133,3 +133,8 @@ pub(crate) fn decision_on_silence(config: &Config, master: MachineId) -> Option<
     }
     config.monitor().map(|_| Decision::MissesHeartbeat)
 }
+
+/// Whether the product soon ends a pause of the applier by itself.
+pub(crate) fn ends_pauses(node: &DataNode) -> bool {
+    node.config.agent().is_some_and(|agent| !agent.pause)
+}

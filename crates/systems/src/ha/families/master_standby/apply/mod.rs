@@ -109,7 +109,7 @@ impl DataNode {
 
     /// Prepares for entries that are about to be appended. Returns whether they are applied at once.
     pub(super) fn applies_at_once(&mut self, entries: &[Entry], out: &mut Outbox<Ha>) -> bool {
-        let takes_time = || self.takes_time_to_apply() || entries.iter().any(|entry| entry.large_ms > 0);
+        let takes_time = || self.takes_time_to_apply() || entries.iter().any(|entry| entry.large_us() > 0);
         if self.applier.progress.is_none() && self.as_master().is_none() && takes_time() {
             self.set_progress(Some(self.log.last_index()), out);
         }
@@ -238,7 +238,7 @@ impl DataNode {
         let is_overloaded = |gap_us| pace.write_us * writes_permille >= gap_us * 1_000 * pace.workers as u64;
         match self.config.nodes.replication.durability {
             Durability::Received | Durability::Synced => Wait::NOTHING,
-            Durability::Applied if self.applier.is_paused => Wait::Rule(Rule::ApplyPaused),
+            Durability::Applied if self.applier.is_paused && !hooks::ends_pauses(self) => Wait::Rule(Rule::ApplyPaused),
             Durability::Applied => {
                 let left_us = self.time_to_apply_us(query.now);
                 let is_too_slow = pace.delay_us + pace.write_us >= clients.timeout_us

@@ -20,9 +20,9 @@ pub(super) struct Pace {
 
 impl Pace {
     fn cost_us(self, entry: &Entry) -> Micros {
-        match entry.large_ms {
+        match entry.large_us() {
             0 if entry.is_write() => self.write_us,
-            large_ms => Micros::from(large_ms) * 1_000,
+            large_us => large_us,
         }
     }
 }
@@ -102,9 +102,8 @@ mod tests {
         let mut log = Log::default();
         for kind in entries.chars() {
             let id = RequestId { is_probe: kind == 'p', ..RequestId::default() };
-            let mut entry = Entry::new(1, Some(id), Op { kind: OpKind::Write, key: 0 });
-            entry.large_ms = if kind == 'L' { 10_000 } else { 0 };
-            log.push(entry);
+            let ordinary = Entry::new(1, Some(id), Op { kind: OpKind::Write, key: 0 });
+            log.push(if kind == 'L' { Entry::large(1, 10_000) } else { ordinary });
         }
         let pace = Pace { write_us: write_s * SECOND, workers, delay_us: delay_s * SECOND };
         let steps: Vec<_> = Progress::at(0).forecast(&log, pace, LocalTime::from_us(0)).collect();
