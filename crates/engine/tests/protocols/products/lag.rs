@@ -2,7 +2,10 @@
 
 use ha_lab_systems::ha::note::{LagNote, Note};
 
-use super::{Outcome, yaml};
+use ha_lab_systems::measure::OperationState;
+use serde_json::{Value, json};
+
+use super::{Outcome, Setup, yaml};
 
 /// Runs a database for `seconds`. The only writes are the events', unless `load` is set.
 fn run(settings: &str, load: &str, events: &str, seconds: u64) -> Outcome {
@@ -36,9 +39,15 @@ impl Outcome {
 #[test]
 fn a_paused_standby_returns_the_old_value_until_it_resumes() {
     let events = "2s: write x, 4s: pause_apply B, 5s: write x, 7s: read x on B, 8s: read x on C, 9s: resume_apply B, 10s: read x on B";
-    for settings in ["nodes: 3", "product: patroni", "product: mha"] {
+    for settings in ["nodes: 3", "product: patroni, pause: true", "product: mha"] {
         assert_eq!(run(settings, "", events, 12).values(), [1, 2, 2], "{settings}");
     }
+}
+
+#[test]
+fn patroni_resumes_a_paused_replica_in_its_next_loop() {
+    let events = "4s: pause_apply B, 5s: write x, 16s: read x on B";
+    assert_eq!(run("product: patroni", "", events, 18).values(), [1]);
 }
 
 #[test]
@@ -132,4 +141,44 @@ fn postgresql_without_its_wal_waits_for_a_reinit() {
     let removed = outcome.first(|note| matches!(note, Note::Lag(LagNote::LogRemoved { needs_operator: true, .. })));
     let copied = outcome.first(|note| matches!(note, Note::Copied { .. }));
     assert!(removed.is_some_and(|at| at < 150.0) && copied.is_some_and(|at| at >= 150.0), "{removed:?}, {copied:?}");
+}
+
+/// Returns the outcome of a recorded experiment in the lab, in the form in which the real one was observed.
+fn simulate(scenario: &str, real: &Value, seed: u64) -> Value {
+    let scenario = ha_lab_engine::scenario::read(scenario).unwrap();
+    let document = ha_lab_engine::scenario::to_value(&scenario);
+    let setup = Setup { faults: document["faults"]["scheduled"].as_array().unwrap().clone(), document };
+    let outcome = setup.run(scenario.until_us / 1_000_000, seed);
+    let has =
+        |is_wanted: fn(LagNote) -> bool| outcome.count(|note| matches!(note, Note::Lag(it) if is_wanted(*it))) > 0;
+    let resync = match outcome.resyncs() {
+        _ if real["resyncs"] == json!([]) => None,
+        (_, 1..) => Some("full"),
+        _ if has(|note| matches!(note, LagNote::BufferOverflow { .. })) => Some("loop"),
+        _ if has(|note| matches!(note, LagNote::LogRemoved { needs_operator: true, .. })) => Some("needs_reinit"),
+        (1.., _) => Some("partial"),
+        _ => None,
+    };
+    let operations = outcome.recorder.operations().iter();
+    let reads: Vec<_> = operations.clone().filter(|it| it.request.is_read).map(|read| read.value).collect();
+    json!({
+        "reads": reads,
+        "resyncs": resync.as_slice(),
+        "promoted": outcome.promoted_nodes().last().map(|node| ["A", "B", "C"][*node]),
+        "lost": operations.filter(|write| write.state == OperationState::Lost).count(),
+    })
+}
+
+#[test]
+fn the_lab_agrees_with_the_recorded_experiments_on_lag() {
+    let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/measured/lag")).unwrap();
+    let (mut count, mut differences) = (0, Vec::new());
+    for path in files.map(|file| file.unwrap().path()) {
+        let experiment: Value = serde_json::from_str(&std::fs::read_to_string(&path).unwrap()).unwrap();
+        let (scenario, real) = (experiment["scenario"].as_str().unwrap(), &experiment["observed"]);
+        let different = (1..=3).map(|seed| simulate(scenario, real, seed)).find(|lab| lab != real);
+        differences.extend(different.map(|lab| format!("{}: {lab} for {real}", path.display())));
+        count += 1;
+    }
+    assert!(count >= 12 && differences.is_empty(), "{count} experiments\n{}", differences.join("\n"));
 }

@@ -247,6 +247,12 @@ impl Patroni<'_> {
             if !self.considers_handover() {
                 self.choose_standbys();
             }
+        } else if self.node.is_apply_paused() && !self.agent.options.pause {
+            // `handle_parameter_change` resumes any paused replay, not only one that a changed parameter has paused.
+            self.with_node(|node, now, out| {
+                node.end_pause(out);
+                node.apply_log(now, out);
+            });
         }
     }
 
