@@ -41,7 +41,8 @@ fn generated_brackets_have_the_lengths_in_the_trace() {
 /// Returns a lagging system whose master crashes. In half of them, it is first cut off from its standbys.
 fn one_crash(seed: u64) -> Description {
     let mut description = generate_healthy(seed);
-    description.settings.retain(|(path, _)| path != "until");
+    // Clients that read anywhere keep trying the dead node, so their incident never ends.
+    description.settings.retain(|(path, _)| path != "until" && path != "clients/reads_anywhere");
     description.set("until", "70s");
     let crash_ms = 5_000 + seed * 37 % 2_000;
     if seed.is_multiple_of(2) {

@@ -10,7 +10,7 @@ use ha_lab_engine::scenario::Scenario;
 use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 
 use crate::description::Description;
-use crate::generator::{FIRST_KUBERNETES_SEED, TURNS};
+use crate::generator::{FIRST_KUBERNETES_SEED, LAG_SEEDS, TURNS};
 
 /// The most scenarios that are tried to shrink one failure.
 const MAX_SHRINK_ATTEMPTS: usize = 150;
@@ -58,12 +58,13 @@ pub fn search(count: u64, generate: fn(u64) -> Description, check: Check, rules:
     search_seeds(sample_or(TURNS as u64, count), generate, check, rules);
 }
 
-/// Calls [`check_seeds`] with `count` seeds, and a third as many more for services on Kubernetes.
+/// Calls [`check_seeds`] with `count` seeds, a third as many for services on Kubernetes, and a fifth for lagging standbys.
 pub fn search_seeds(count: u64, generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
     let mut seeds: Vec<_> = seeds(count).collect();
     // `HALAB_SEED` selects one scenario, to which not every rule applies.
     let rules = if seeds.len() == 1 { &[] } else { rules };
-    seeds.extend((FIRST_KUBERNETES_SEED..).take(seeds.len() / 3));
+    let count = seeds.len();
+    seeds.extend((FIRST_KUBERNETES_SEED..).take(count / 3).chain(LAG_SEEDS.take(count / 5)));
     check_seeds(&seeds, generate, check, rules);
 }
 

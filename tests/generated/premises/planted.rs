@@ -69,6 +69,7 @@ const FALSE_SENTENCES: &[Row] = &[
         sentences![
             S::Healthy(a, vec![b, c]), S::Running, S::SplitBrain([a, b]), S::NoStandby(a), S::NoMajority { up: 1, voters: 3 },
             S::NoSideHasMajority, S::Held(b, Hold::NoGoodReplica), S::Campaign(vec![b]), S::Promoting(b), S::PromotingByHand(b),
+            S::Replaying { node: b, writes: 1, takes_us: 1 },
             S::Redirecting(b), S::FailsafeEnded(a), S::Recovered(1, Some(b)), S::Faulty(Defect::Frozen, vec![a]),
             Belief::Follow { who: vec![c], about: b, reality: ActualState::NotMaster, timeout_us: None },
             Belief::Rule { who: b, epoch: 1, over: None, hears: None, lease_us: None, frozen: false },
