@@ -63,7 +63,7 @@ fn run_prints_its_metrics_as_json() {
     assert_eq!(outage["open"], false);
     let phases = outage["phases_us"].as_object().unwrap();
     let names: std::collections::BTreeSet<_> = phases.keys().map(String::as_str).collect();
-    assert_eq!(names, ["decide", "detect", "fence", "promote", "redirect", "repair", "resume"].into());
+    assert_eq!(names, ["decide", "detect", "fence", "promote", "redirect", "repair", "replay", "resume"].into());
     assert_eq!(phases.values().filter_map(Value::as_u64).sum::<u64>(), outage["outage_us"].as_u64().unwrap());
     assert_eq!(run["failovers"][0]["from"], "A");
     assert_eq!(run["split_brains"], serde_json::json!([]));

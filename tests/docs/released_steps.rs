@@ -86,7 +86,10 @@ fn the_steps_on_services_keep_their_topics() {
 #[test]
 fn the_chapters_on_elections_and_data_come_right_before_clusters() {
     let names: Vec<_> = chapters().iter().map(|chapter| chapter.name).collect();
-    assert!(names.windows(4).any(|run| run == ["raft-election", "raft-log", "your-write", "3-clusters"]), "{names:?}");
+    assert!(
+        names.windows(5).any(|run| run == ["raft-election", "raft-log", "your-write", "lag", "3-clusters"]),
+        "{names:?}"
+    );
 }
 
 #[test]

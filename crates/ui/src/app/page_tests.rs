@@ -90,7 +90,7 @@ fn auto_and_a_chosen_speed_survive_links_and_reloads() {
 #[test]
 fn a_click_on_a_phase_goes_back_to_it() {
     let mut page = Headless::open_simple("?lang=en&scenario=crash&at=20s");
-    for (step, caption) in [(5, "is becoming the master"), (1, "still believe")] {
+    for (step, caption) in [(6, "is becoming the master"), (1, "still believe")] {
         page.click(&format!("failover-step-{step}"));
         page.wait_for("caption", caption);
         assert!(!page.is_playing());
