@@ -11,7 +11,7 @@ pub const FOLDER: &str = "tools/fidelity";
 
 pub fn run(args: &[&str]) -> Result<()> {
     match args {
-        ["record" | "values", ..] => {
+        ["record" | "values" | "lag", ..] => {
             system::require_python()?;
             cmd(&format!("python3 -B {FOLDER}/experiments.py")).args(args).run()
         }
