@@ -1,6 +1,9 @@
 //! Restores the options that a saved scenario omits while they are off, so that older releases can read it.
 
+use ha_lab_systems::ha::config::Apply;
 use ha_lab_systems::ha::options::{Field, FieldType, HasOptions};
+use ha_lab_systems::ha::sentinel::FullSync;
+use serde::Serialize;
 use serde_json::Value;
 
 use super::document::Scenario;
@@ -39,7 +42,7 @@ fn add(document: &mut Value, saved: &Value, complete: &Value, options: &[Field])
     let Some(fields) = document.as_object_mut() else { return };
     for option in options.iter().filter(|option| complete.get(option.name).is_some()) {
         let Some(saved) = saved.get(option.name) else {
-            fields.entry(option.name).or_insert_with(|| off(option, &complete[option.name]));
+            fields.entry(option.name).or_insert_with(|| off(option));
             continue;
         };
         if let (FieldType::Part(inner), Some(part)) = (option.holds, fields.get_mut(option.name)) {
@@ -48,15 +51,23 @@ fn add(document: &mut Value, saved: &Value, complete: &Value, options: &[Field])
     }
 }
 
-/// Returns the value of an option that is off. A part that can't be null has its `defaults`.
-fn off(option: &Field, defaults: &Value) -> Value {
+/// Returns the value of an option that is off.
+fn off(option: &Field) -> Value {
     match option.holds {
         FieldType::Flag => false.into(),
         FieldType::Number { .. } if option.when_on.is_none() => 0.into(),
         FieldType::Length(_) => Value::Array(Vec::new()),
-        FieldType::Number { .. } => Value::Null,
-        FieldType::Part(_) => defaults.clone(),
+        // These two are omitted while they have their defaults, and are never null.
+        FieldType::Part(inner) if option.name == "apply" => with_omitted(&Apply::default(), inner),
+        FieldType::Part(inner) if option.name == "full_sync" => with_omitted(&FullSync::default(), inner),
+        FieldType::Number { .. } | FieldType::Part(_) => Value::Null,
     }
+}
+
+fn with_omitted(part: &impl Serialize, options: &[Field]) -> Value {
+    let mut value = to_value(part);
+    add(&mut value, &to_value(part), &to_value_with_omitted(part), options);
+    value
 }
 
 #[cfg(test)]
@@ -80,7 +91,9 @@ mod tests {
                 value.as_object_mut().unwrap().retain(|name, _| !["product", "words"].contains(&name.as_str()));
             }
             // Without `logs`, the run decides, so it isn't off.
-            complete["view"].as_object_mut().unwrap().remove("logs");
+            for value in [&mut document, &mut complete] {
+                value["view"].as_object_mut().unwrap().remove("logs");
+            }
             complete["view"].as_object_mut().unwrap().remove("control");
             complete["view"].as_object_mut().unwrap().remove("sequence");
             complete["view"].as_object_mut().unwrap().remove("links");
@@ -89,7 +102,9 @@ mod tests {
     }
 
     fn count_fields(value: &Value) -> usize {
-        value.as_object().map_or(0, |fields| fields.len() + fields.values().map(count_fields).sum::<usize>())
+        let inner =
+            |(name, value): (&String, _)| if name == "apply" || name == "full_sync" { 0 } else { count_fields(value) };
+        value.as_object().map_or(0, |fields| fields.len() + fields.iter().map(inner).sum::<usize>())
     }
 
     #[test]
