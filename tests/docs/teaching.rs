@@ -40,7 +40,7 @@ fn every_step_is_short_and_declares_at_most_two_panels() {
 fn every_challenge_has_hints_and_a_solution() {
     let challenges: Vec<_> =
         steps().into_iter().filter_map(|(location, step)| Some((location, step.challenge?))).collect();
-    assert_eq!(challenges.len(), 24);
+    assert_eq!(challenges.len(), 25);
     for (location, challenge) in challenges {
         assert!((1..=3).contains(&challenge.hints.len()), "{location}");
         for text in challenge.hints.iter().chain([&challenge.solution]) {
