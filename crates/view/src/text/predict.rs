@@ -399,9 +399,9 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
         ),
         Assumption::NoLag => label!(
             "Standbys don't lag",
-            "The model leaves out the replay before a promotion, and the resync of a standby that has missed too much.",
+            "This prediction leaves out the replay before a promotion, and the resync of a standby that has missed too much.",
             "备节点没有复制延迟",
-            "模型不包含升主前的日志回放，也不包含落后过多的备节点所需的全量同步。"
+            "预测不包含升主前的日志回放，也不包含落后过多的备节点所需的全量同步。"
         ),
         Assumption::AnswersInTime => label!(
             "Requests are answered within their timeout",

@@ -85,12 +85,12 @@ pub(crate) fn line(player: &Player, node: &NodeView, lang: Lang, names: &Names, 
     let disk = player.world().machine(node.machine).disk();
     match (ballots, vote_of(player, node.machine)) {
         _ if has_disk_fault(player.world(), node) => gist::disk_fault(lang, disk.is_full()).to_owned(),
-        _ if !has_won && let Some(line) = replicas::read_line(player, node, lang) => line,
         _ if (has_won || matches!(node.doing, NodeActivity::Follows { .. }) && !is_overdue)
             && let Some(line) = lag::line(player.world(), node.machine, lang) =>
         {
             line
         }
+        _ if !has_won && let Some(line) = replicas::read_line(player, node, lang) => line,
         (Some(Ballots { votes, voters, .. }), _) if has_won => gist::elected(lang, votes, voters),
         (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
         _ if is_replaced => gist::replaced_in(lang, node.doing, names),
