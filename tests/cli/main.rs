@@ -17,6 +17,7 @@ mod homework;
 mod import;
 mod incidents;
 mod kubernetes;
+mod lag;
 mod languages;
 mod lessons;
 mod limits;

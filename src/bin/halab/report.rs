@@ -3,6 +3,7 @@
 mod applied;
 pub mod ejections;
 mod incidents;
+pub mod lag;
 mod operations;
 pub mod text;
 mod tiers;
@@ -40,6 +41,7 @@ pub struct Report<'a> {
     pub events: u64,
     pub recorder: &'a MetricsRecorder,
     pub ejections: &'a ejections::Ejections,
+    pub resyncs: &'a lag::Resyncs,
     /// `None` if no formula covers the scenario.
     pub prediction: Option<&'a PredictedVsObserved>,
     pub cluster_events: &'a crate::families::ClusterEvents,
@@ -222,6 +224,7 @@ impl Report<'_> {
             report["virtual_ip"] = virtual_ip;
         }
         self.add_ejections(&mut report);
+        self.add_lag(&mut report);
         if let Some(tiers) = self.tiers() {
             tiers.add_to(&mut report, self.names);
         }

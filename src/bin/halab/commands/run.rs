@@ -26,6 +26,7 @@ use crate::persistence::Replay;
 use crate::prediction::PredictedVsObserved;
 use crate::report::Report;
 use crate::report::ejections::Ejections;
+use crate::report::lag::Resyncs;
 use crate::{progress, trace, values};
 
 /// The most failed switchovers that are reported, and the most refused commands.
@@ -68,6 +69,7 @@ struct Sinks {
     trace: Option<trace::Writer>,
     cluster: ClusterEvents,
     raft: RaftNotes,
+    resyncs: Resyncs,
     failed_switchovers: Vec<(SimTime, Event<Ha>)>,
     /// The time of the last operator's command.
     commanded_at: Option<SimTime>,
@@ -86,6 +88,7 @@ impl Sink<Ha> for Sinks {
         self.ejections.event(at, order, event);
         self.cluster.event(at, order, event);
         self.raft.event(at, order, event);
+        self.resyncs.event(at, order, event);
         if matches!(event, Event::Note { note: Note::SwitchoverFailed { .. }, .. })
             && self.failed_switchovers.len() < MAX_NOT_DONE
         {
@@ -152,6 +155,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         trace,
         cluster: ClusterEvents::default(),
         raft: RaftNotes::of(&scenario),
+        resyncs: Resyncs::default(),
         failed_switchovers: Vec::new(),
         commanded_at: None,
         refusals: Vec::new(),
@@ -161,7 +165,9 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let label = i18n::length(lang(), until.us());
     let (reached, applied) =
         progress::track(&label, |progress| advance(&mut run, until, &session.actions, &mut sinks, progress));
-    let Sinks { hash, recorder, ejections, trace, cluster, raft, failed_switchovers, refusals, events, .. } = sinks;
+    let Sinks {
+        hash, recorder, ejections, trace, cluster, raft, resyncs, failed_switchovers, refusals, events, ..
+    } = sinks;
     trace.map_or(Ok(()), trace::Writer::finish).map_err(|error| match &args.trace {
         Some(path) if !traces_to_stdout => Error::File(path.display().to_string(), error),
         _ => Error::Output(error),
@@ -204,6 +210,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         prediction: Prediction::covers(&scenario).then_some(&prediction),
         cluster_events: &cluster,
         raft_notes: &raft,
+        resyncs: &resyncs,
         failed_switchovers: &failed_switchovers,
         refusals: &refusals,
         loss_remark: remark.as_deref(),

@@ -92,6 +92,7 @@ impl Report<'_> {
         }
         print_reads(&metrics.reads, out)?;
         self.print_reads_gone_back(out)?;
+        self.print_lag(out)?;
         print_latency([metrics.write_response, metrics.read_response], out)?;
         objective::print_run(&self.scenario.objective, self.attainments(), out)?;
         self.prediction.map_or(Ok(()), |prediction| prediction.print(out))?;
@@ -101,6 +102,7 @@ impl Report<'_> {
         self.print_kubernetes(out)?;
         self.print_incidents(out)?;
         self.print_ejections(out)?;
+        self.print_resyncs(out)?;
         self.print_virtual_ip(out)?;
         self.print_lists(out)?;
         if self.asks_why { self.print_why(out) } else { Ok(()) }
