@@ -27,6 +27,7 @@ mod homework;
 mod hosts;
 mod import;
 mod kubernetes;
+mod lag;
 mod languages;
 mod layout;
 mod legibility;
