@@ -82,6 +82,8 @@ pub const TRUE_SENTENCES: &[Row] = &[
     ("split-brain", 20_000, |layout| sentences![PartitionNews::Unreachable(layout.data[1])]),
     ("split-brain", 30_000, |layout| sentences![PartitionNews::SteppedDown(layout.data[0], layout.data[1])]),
     ("split-votes", 17_000, |_| sentences![P::RepeatedElections]),
+    ("slow-replay", 22_000, |layout| sentences![S::Replaying { node: layout.data[1], writes: 9, takes_us: 13_339_299 }, P::Replay]),
+    ("apply-lag", 14_000, |_| sentences![P::Apply]),
     ("fence-race", 45_000, |_| sentences![P::FenceLoop]),
     (BROKEN_PROGRAM, 2_000, |layout| sentences![R::ScriptFailed(layout.data[1])]),
     (REFUSING_PROGRAM, 2_000, |layout| sentences![R::ScriptRefuses(layout.data[0], None), P::Script]),

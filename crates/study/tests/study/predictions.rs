@@ -18,7 +18,7 @@ use ha_lab_engine::scenario::{
 };
 use ha_lab_sim::SimTime;
 use ha_lab_study::choose::{Design, InjectedFault, Requirements};
-use ha_lab_study::failover::{measure_all, victim};
+use ha_lab_study::failover::{CRASH_BETWEEN_US, measure_all, victim};
 use ha_lab_study::predict::{Assumption, Model, Observed, Prediction, Rates};
 use ha_lab_systems::measure::MetricsRecorder;
 use ha_lab_test_support::sampling::sample_every;
@@ -191,6 +191,12 @@ fn allowance(assumption: Assumption, scenario: &Scenario) -> Option<(u64, Scenar
         (Assumption::SameTimeout, _, Setup::MasterStandby(pair)) => {
             pair.detection.limit = Detection::default().limit;
             3 * pair.detection.heartbeat_us
+        }
+        // At worst, every write before the crash is left to replay.
+        (Assumption::NoLag, _, Setup::MasterStandby(pair)) => {
+            let clients = &scenario.clients;
+            let requests = u64::from(clients.client_groups) * CRASH_BETWEEN_US.1 / clients.mean_gap_us?;
+            requests * (1_000 - u64::from(clients.read_permille)) / 1_000 * std::mem::take(&mut pair.apply).write_us
         }
         _ => return None,
     };

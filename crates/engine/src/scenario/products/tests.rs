@@ -88,6 +88,10 @@ fn condition(setting: &Setting) -> Vec<(&str, &str)> {
 fn other_values(reading: &Reading<'_>) -> Vec<String> {
     let setting = reading.setting;
     let all = match &setting.unit {
+        // The other levels differ only with synchronous replicas.
+        _ if setting.name == "synchronous_commit" => vec!["off".to_owned(), "remote_apply".to_owned()],
+        _ if setting.name == "repl-backlog-size" => vec![setting.format(&1_048_576.into())],
+        Unit::BufferLimit => vec![setting.format(&json!([4_096, 2_048, 60]))],
         Unit::Flag => vec!["true".to_owned(), "false".to_owned()],
         Unit::OneOf(choices) => choices.clone(),
         Unit::SavePoints => vec!["\"\"".to_owned(), "5 1 60 100".to_owned()],
