@@ -185,6 +185,7 @@ fn amounts(form: &mut Form, base: &str, tag: &str, lang: Lang) {
             ("latency_us", s.longer_by, Unit::Ms),
             ("jitter_us", s.jitter, Unit::Ms),
             ("by_us", s.jumps_by, Unit::Seconds),
+            ("apply_us", lang.options().apply_write, Unit::Seconds),
             ("ppb", s.gains, Unit::Drift),
         ],
     );

@@ -91,7 +91,8 @@ fn is_offered(document: &Value, leaf: &str) -> bool {
     let for_database = ["/router/proxy", "/service/app/connections", "/service/app/database", "/service/app/fallbacks"];
     match leaf {
         _ if leaf.starts_with("/machines/jvm") => ensembles.iter().any(|path| document.pointer(path).is_some()),
-        "/ingress/global_balancer/ttl_us" => false,
+        // The button Data shows and hides the logs.
+        "/ingress/global_balancer/ttl_us" | "/view/logs" => false,
         _ if let Some(persistence) = leaf.strip_suffix("/appendfsync") => {
             document.pointer(&format!("{persistence}/appendonly")) == Some(&Value::Bool(true))
         }
@@ -106,6 +107,7 @@ fn is_offered(document: &Value, leaf: &str) -> bool {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn every_value_of_every_built_in_scenario_has_a_field() {
+    let mut missing = Vec::new();
     for (name, document) in test_documents() {
         // A balancer replaces the router, and balancing strategies apply only to local reads.
         let mut hidden = hidden(&document);
@@ -119,8 +121,9 @@ fn every_value_of_every_built_in_scenario_has_a_field() {
         let managed = decision.is_some_and(|decision| decision.get("manager").or(decision.get("sentinels")).is_some());
         hidden.retain(|leaf| !(managed && ruled_out.iter().any(|end| leaf.ends_with(end))));
         hidden.retain(|leaf| is_offered(&document, leaf));
-        assert!(hidden.is_empty(), "{name}: {hidden:?}");
+        missing.extend(hidden.iter().map(|leaf| format!("{name}: {leaf}")));
     }
+    assert!(missing.is_empty(), "{missing:?}");
 }
 
 #[test]

@@ -12,7 +12,7 @@ use crate::stage::partition::Heading;
 use crate::stage::{Paths, Traffic, View};
 
 const WORDS: &str = "{master: Ω, standby: Ω, leader: Ω, follower: Ω, candidate: Ω, down: Ω, frozen: Ω, starting: Ω, zone: Ω, \
-                     failed_checks: Ω, vip: Ω}";
+                     failed_checks: Ω, vip: Ω, initial: Ω}";
 
 fn during_failure(yaml: &str) -> (Player, Names) {
     let mut player = Player::new(read(yaml).unwrap());
@@ -57,8 +57,10 @@ fn hidden_machines_are_left_out_and_the_others_neither_overlap_nor_leave_the_fra
 fn every_word_of_a_minimal_stage_is_a_name_or_can_be_replaced() {
     let options = FigureOptions { lang: Lang::En, palette: Palette::of("", false), width: 760.0, height: 600.0 };
     for preset in presets_with_clients() {
-        let (player, names) =
-            during_failure(&format!("scenario: {}\nview: {{cards: minimal}}\nwords: {WORDS}", preset.name));
+        let (player, names) = during_failure(&format!(
+            "scenario: {}\nview: {{cards: minimal, logs: false}}\nwords: {WORDS}",
+            preset.name
+        ));
         let (svg, _) = plain(&player, &options);
         let all_names: String = names.machines().map(|machine| names.heading(Lang::En, machine)).collect();
         let texts: Vec<&str> =
