@@ -159,7 +159,9 @@ fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html
             </h3>
             { list(actions::between(layout, machine, other, lab.names(), lab.lang())) }
             <h3 class="section">{ t.actions_system }</h3>
-            { list(actions::on_system(lab.player().world().config(), lab.player().scenario().network.zones.len(), lab.names(), lab.lang())) }
+            { list(actions::on_system(
+                lab.player().world().config(), lab.player().scenario().network.zones.len(), lab.names(), lab.lang(),
+            )) }
         </div>
     }
 }
