@@ -39,6 +39,7 @@ fn compare(config: &Config, events: &[(SimTime, Event<Ha>)], seed: u64, checks: 
             mttr_by: MeansByRemedy::default(),
             achieved_recovery_us: None,
             achieved_loss: 0,
+            achieved_loss_us: 0,
             ..metrics
         };
         assert_eq!(
