@@ -78,9 +78,10 @@ impl Scenario {
         let is_on_servers =
             self.ingress.as_ref().and_then(|ingress| ingress.vrrp()).is_some_and(|vrrp| vrrp.on_servers);
         if is_on_servers && layout.is_pool() {
-            Layout { balancers: Vec::new(), is_direct_pool: true, ..layout }
+            Layout { balancers: Vec::new(), is_direct_pool: true, is_data_an_entry: true, ..layout }
         } else {
-            layout
+            let is_data_an_entry = self.shape().has_conflicts() && self.ingress.is_some() && proxies == 0;
+            Layout { is_data_an_entry, ..layout }
         }
     }
 

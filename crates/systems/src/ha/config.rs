@@ -202,6 +202,8 @@ pub struct Layout {
     pub service: ServiceLayout,
     /// Whether the data nodes are a pool whose servers hold the virtual IP themselves, without load balancers.
     pub is_direct_pool: bool,
+    /// Whether an ingress can lead straight to the data nodes, because any of them takes every request.
+    pub is_data_an_entry: bool,
 }
 
 impl Layout {
@@ -239,6 +241,7 @@ impl Layout {
             learners: 0,
             service: ServiceLayout::default(),
             is_direct_pool: false,
+            is_data_an_entry: false,
         }
     }
 

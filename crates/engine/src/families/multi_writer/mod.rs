@@ -27,11 +27,11 @@ pub enum WriterRule {
     /// The nodes are fixed.
     #[error("another action: the nodes of this system can't be changed while it runs")]
     HasFixedNodes,
-    /// No node owns an address or a name.
-    #[error("discovery or a proxy: any node takes writes, so none owns a virtual IP or a DNS name")]
+    /// No node becomes master, and takes an address or a name with that.
+    #[error("discovery or a proxy: no node is promoted, so a virtual IP needs the key keepalived, and a DNS name the key dns")]
     Router,
-    /// A proxy wouldn't pass the contexts on.
-    #[error("discovery: with keep_both, each client sends the versions that it has read to the node itself")]
+    /// Only a caller that chooses its node keeps contexts.
+    #[error("router: discovery, without an ingress: with keep_both, each client sends the versions that it has read to the node itself")]
     DirectClients,
     /// The action needs several masters.
     #[error("another action: add needs product: multi-master or mysql-dual-master")]
@@ -196,8 +196,13 @@ impl System for Leaderless {
     fn check(&self, rules: &mut Checker<'_>) {
         check_clients(rules);
         let at = |name: &str| format!("system.leaderless.{name}");
-        if self.conflicts == Conflicts::KeepBoth && matches!(rules.scenario.router, Router::Proxy(_)) {
-            rules.refuse(WriterRule::DirectClients.into(), Actual::literal("proxy"), &["router", &at("conflicts")]);
+        let between = match rules.scenario {
+            Scenario { router: Router::Proxy(_), .. } => Some(("router", "proxy")),
+            Scenario { ingress: Some(_), service: None, .. } => Some(("ingress", "ingress")),
+            _ => None,
+        };
+        if let Some((key, found)) = between.filter(|_| self.conflicts == Conflicts::KeepBoth) {
+            rules.refuse(WriterRule::DirectClients.into(), Actual::literal(found), &[key, &at("conflicts")]);
         }
         let mut refuse =
             |rule: WriterRule, actual, name, other| rules.refuse(rule.into(), actual, &[&at(name), &at(other)]);

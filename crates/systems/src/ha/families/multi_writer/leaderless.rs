@@ -17,7 +17,7 @@ use super::{
 use crate::ha::families::Boot;
 use crate::ha::inspect::Role;
 use crate::ha::limits::may_wait;
-use crate::ha::message::{self, Answer, Op, OpKind};
+use crate::ha::message::{self, Answer, Command, Op, OpKind};
 use crate::ha::wait::{Goal, Query, Wait};
 use crate::ha::{GrayFailure, Ha, Program};
 
@@ -44,11 +44,12 @@ struct Open {
     is_answered: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 enum Then {
     Coordinate(Request, Op),
     Reply(MachineId, Round),
     ConfirmHandoff(MachineId, Key, VersionVector),
+    #[default]
     Nothing,
 }
 
@@ -311,7 +312,8 @@ impl Program for Peer {
             return;
         }
         match input {
-            Input::Start => {
+            Input::Command(Command::ServiceCrash) => self.open.clear(),
+            Input::Start | Input::Command(Command::ServiceStart) => {
                 self.hand_off(out);
                 self.schedule_anti_entropy(out);
             }

@@ -55,10 +55,11 @@ struct Peer {
     is_empty: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 enum Then {
     Acknowledge(Request),
     Received(MachineId),
+    #[default]
     Nothing,
 }
 
@@ -217,6 +218,7 @@ impl Master {
                 self.send_log(from, out);
             }
             Message::Records { after, records } => self.receive(from, after, records, out),
+            Message::Refused => self.closed(from, CloseReason::Refused, out),
             Message::WantsCopy => out.datagram(from, Message::Copy(self.replica.store.clone()).into()),
             Message::Copy(data) => self.copy(from, data.as_deref(), out),
             _ => {}
@@ -240,7 +242,7 @@ impl Master {
                 request.answer(Answer::Done(record.map_or_default(|record| record.version.id)), out);
             }
         }
-        if was_empty && self.replica.store.is_some() {
+        if was_empty && self.replica.store.is_some() && !self.replica.is_down {
             self.start(out);
         }
         self.replica.peers().filter(|_| has_written).for_each(|peer| self.send_log(peer, out));
@@ -250,11 +252,20 @@ impl Master {
 impl Program for Master {
     fn step(&mut self, now: LocalTime, input: Input<Ha>, _: bool, _: &mut Rng, out: &mut Outbox<Ha>) {
         if self.replica.intercepts(&input, out) {
+            if let Input::Message { from, body: message::Message::MultiWriter(message), .. } = input
+                && matches!(*message, Message::Subscribe { .. })
+            {
+                out.datagram(from, Message::Refused.into());
+            }
             return;
         }
         let has_data = self.replica.store.is_some();
         match input {
-            Input::Start => {
+            Input::Command(Command::ServiceCrash) => {
+                self.peers = Default::default();
+                self.replica.peers().for_each(|peer| out.close(peer));
+            }
+            Input::Start | Input::Command(Command::ServiceStart) => {
                 if has_data {
                     self.start(out);
                 }
@@ -279,7 +290,7 @@ impl Program for Master {
             Input::Closed { peer, reason } if has_data && self.replica.config.layout.data.contains(&peer) => {
                 self.closed(peer, reason, out);
             }
-            Input::Command(Command::Skip) if has_data => self.replica.persist(Update::Skip, Then::Nothing, out),
+            Input::Command(Command::Skip) if has_data && !self.replica.is_down => self.replica.persist(Update::Skip, Then::Nothing, out),
             _ => {}
         }
     }

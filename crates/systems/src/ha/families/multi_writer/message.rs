@@ -26,6 +26,8 @@ pub struct Round {
 pub enum Message {
     /// Asks a master for its log after this position, whose epoch is the master's disk.
     Subscribe { after: Pos },
+    /// The answer of a machine whose master has crashed, while its keepalived runs.
+    Refused,
     /// The records after a position in the sender's log. Without any, it is a heartbeat.
     Records { after: Pos, records: Rc<[Record]> },
     /// A master that has lost its disk asks for a copy.
@@ -82,7 +84,7 @@ impl From<Message> for message::Message {
 impl OwnMessage for Message {
     fn brief(&self) -> Brief {
         let (kind, id) = match self {
-            Self::Subscribe { .. } | Self::WantsCopy => (Kind::Follow, None),
+            Self::Subscribe { .. } | Self::Refused | Self::WantsCopy => (Kind::Follow, None),
             Self::Records { records, .. } if records.is_empty() => (Kind::Alive, None),
             Self::Records { .. } | Self::Compare(_) => (Kind::Replicate, None),
             Self::Copy(_) => (Kind::Copy, None),

@@ -9,7 +9,7 @@ use super::journal::Record;
 use super::version::newest;
 use super::{Conflicts, Note, Store, Update, Version, VersionVector, values_of};
 use crate::ha::families::Boot;
-use crate::ha::message::{Answer, Message, OpKind, RequestId};
+use crate::ha::message::{Answer, Command, Message, OpKind, RequestId};
 use crate::ha::parts::gray::Gray;
 use crate::ha::{Config, GrayFailure, Ha, Write};
 
@@ -52,12 +52,14 @@ pub(super) struct Replica<Then> {
     /// The number of disks that the node has had, with the present one.
     pub disk: u32,
     pub gray: Gray,
+    /// Whether the program has crashed, while keepalived runs on. Only the disk still completes its writes.
+    pub is_down: bool,
     pending: VecDeque<(Ticket, Update, Then)>,
     /// The data of a new disk, until that has it.
     installing: Option<(Ticket, Rc<Store>)>,
 }
 
-impl<Then> Replica<Then> {
+impl<Then: Default> Replica<Then> {
     pub fn new(Boot { config, machine, durable, .. }: Boot<'_>) -> Self {
         let store = durable.multi_writer.clone();
         Self {
@@ -66,6 +68,7 @@ impl<Then> Replica<Then> {
             disk: store.as_ref().map_or(durable.epoch + 1, |store| store.disk),
             store,
             gray: Gray::new(durable),
+            is_down: false,
             pending: VecDeque::new(),
             installing: None,
         }
@@ -131,6 +134,12 @@ impl<Then> Replica<Then> {
                 self.store.iter().for_each(|store| store.report_all(&mut |note| out.note(note.into())));
                 return false;
             }
+            Input::Command(command @ (Command::ServiceCrash | Command::ServiceStart)) => {
+                self.is_down = command == Command::ServiceCrash;
+                self.pending.iter_mut().for_each(|(.., then)| *then = Then::default());
+                return false;
+            }
+            Input::Message { .. } | Input::Timer(_) | Input::Closed { .. } if self.is_down => {}
             Input::Command(command) => {
                 self.gray.command(command, out, |write, out| _ = out.persist(write));
                 return false;

@@ -220,10 +220,11 @@ impl Layout {
         self.parts().into_iter().filter(|(_, part)| self.tier(*part) == tier).map(|(id, _)| id).collect()
     }
 
-    /// Returns the machines that take the clients' requests: the load balancers or the Service, else the app servers, else the proxies.
+    /// Returns the machines that take the clients' requests: the load balancers or the Service, else the app servers, else the proxies
+    /// or the data nodes.
     pub fn entry_points(&self) -> &[MachineId] {
         let ServiceLayout { load_balancers, kubernetes_service, apps, .. } = &self.service;
-        let last = if self.is_direct_pool { &self.data } else { self.fronts() };
+        let last = if self.is_data_an_entry { &self.data } else { self.fronts() };
         [load_balancers, kubernetes_service.as_slice(), apps].into_iter().find(|tier| !tier.is_empty()).unwrap_or(last)
     }
 

@@ -1,4 +1,4 @@
-//! keepalived: VRRP (RFC 3768) beside a load balancer, app server or proxy, which is called the program here.
+//! keepalived: VRRP (RFC 3768) beside a load balancer, app server, proxy or one of several masters, which is called the program here.
 //!
 //! The master advertises its priority. A backup that misses three advertisements becomes master, and announces the virtual IP
 //! with gratuitous ARP. Nobody votes, so two machines that can't hear each other both hold the address.
@@ -179,8 +179,10 @@ impl Keepalived {
                 out.cancel_timer(Timer::Vrrp(VrrpTimer::Script));
                 return false;
             }
-            Input::Command(Command::ServiceCrash) => self.set_program(false, out),
-            Input::Command(Command::ServiceStart) => self.set_program(true, out),
+            Input::Command(command @ (Command::ServiceCrash | Command::ServiceStart)) => {
+                // A program with data has to stop replicating, too.
+                return !self.set_program(command == Command::ServiceStart, out);
+            }
             Input::Timer(Timer::Vrrp(timer)) => self.timer(timer, out),
             Input::Message { from, body: Message::Advert { priority }, .. } => {
                 self.advertised(now, from, priority, out);
@@ -188,7 +190,9 @@ impl Keepalived {
             Input::Message { from, body: Message::WhoHas, .. } if self.state == VrrpState::Master => {
                 out.datagram(from, Message::Announce { asked: true });
             }
-            Input::Message { body: Message::Request { .. }, .. } if self.state != VrrpState::Master => {}
+            // A request for one node goes to that node's own address.
+            Input::Message { body: Message::Request { id, .. }, .. }
+                if self.state != VrrpState::Master && id.direct_node().is_none() => {}
             Input::Message { from, body: Message::Request { id, attempt, .. }, .. } if !self.is_program_up => {
                 out.stream(from, Message::Response { id, attempt, answer: Answer::Refused, epoch: 0 });
             }
@@ -308,14 +312,16 @@ impl Keepalived {
         }
     }
 
-    fn set_program(&mut self, up: bool, out: &mut Outbox<Ha>) {
+    /// Returns whether that is a change.
+    fn set_program(&mut self, up: bool, out: &mut Outbox<Ha>) -> bool {
         if std::mem::replace(&mut self.is_program_up, up) == up {
-            return;
+            return false;
         }
         out.note(Note::Service(service::Note::Program { up }));
         if !up {
             self.config.layout.clients.iter().for_each(|client| out.close(*client));
         }
+        true
     }
 
     fn enter(&mut self, state: VrrpState, out: &mut Outbox<Ha>) {

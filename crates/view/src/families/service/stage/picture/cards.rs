@@ -1,7 +1,7 @@
 //! The card of each machine in a tier.
 
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::{Node, Part};
 use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
 use ha_lab_text::stage::partition;
@@ -26,7 +26,7 @@ impl Source<'_> {
         let workers = if self.world.config().layout.is_direct_pool { Vec::new() } else { pool::workers(self.world) };
         let card = |(machine, mechanisms): (MachineId, &[Mechanism])| {
             let mut card = match self.part(machine) {
-                Part::Data(index) if !data.is_empty() => self.data_node(data[usize::from(index)].clone(), mechanisms),
+                Part::Data(index) if !data.is_empty() && !self.is_program_down(machine) => self.data_node(data[usize::from(index)].clone(), mechanisms),
                 Part::Member(_) => self.view.member_card(machine),
                 _ => self.server(machine, mechanisms),
             };
@@ -66,10 +66,15 @@ impl Source<'_> {
         card
     }
 
+    /// Whether only keepalived runs on a machine.
+    fn is_program_down(&self, machine: MachineId) -> bool {
+        self.process(machine).and_then(Node::keepalived).is_some_and(|keepalived| !keepalived.is_program_up())
+    }
+
     pub(crate) fn server(&self, machine: MachineId, mechanisms: &[Mechanism]) -> Card {
         let mut card = self.view.card(machine);
         let Some(node) = self.process(machine).filter(|_| card.health == Health::Up) else { return card };
-        if node.keepalived().is_some_and(|keepalived| !keepalived.is_program_up()) {
+        if self.is_program_down(machine) {
             self.add_meter(&mut card, &[Mechanism::VrrpPriority]);
             let line = self.lang.service_stage().service_down.to_owned();
             return Card { line, tone: Tone::Down, health: Health::Down, ..card };
