@@ -57,6 +57,8 @@ pub struct Operation {
     pub state: OperationState,
     /// Whether the last node that answered refused it, because that isn't the master.
     pub is_refused: bool,
+    /// The answers that its node got and needed, if that gave it up without a quorum.
+    pub missed_quorum: Option<(u8, u8)>,
     /// A write's log positions, each with the node that had it first. A retry can add a second one.
     pub entries: Vec<(Pos, MachineId)>,
     /// If a read went back in time, the index of the last read that had returned a newer value before this one began.
@@ -126,6 +128,7 @@ impl Operations {
             request,
             value: (!request.is_read).then_some(request.number),
             values: Vec::new(),
+            missed_quorum: None,
             node: request.node,
             state: OperationState::Pending,
             is_refused: false,
@@ -200,6 +203,11 @@ impl Operations {
             operation.values.retain(|known| is_read && *known != value);
             operation.values.push(value);
         }
+    }
+
+    /// Sets [`Operation::missed_quorum`].
+    pub(super) fn miss_quorum(&mut self, request: OwnRequest, answers: u8, needed: u8) {
+        self.find(Some(request)).into_iter().for_each(|operation| operation.missed_quorum = Some((answers, needed)));
     }
 
     /// Corrects a read that has just ended, in a system without a log. `write` is the number of its newest version.

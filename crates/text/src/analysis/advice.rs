@@ -223,6 +223,8 @@ pub fn fresh_read(lang: Lang, is_served: bool) -> &'static str {
 pub enum Cost {
     /// The user's own write is still lost.
     OwnWrite,
+    /// One of the user's writes is no longer acknowledged.
+    UnacknowledgedWrite,
     /// There is more downtime.
     Downtime,
     /// This many more writes are lost.
@@ -240,6 +242,7 @@ pub fn with_costs(lang: Lang, gain: &str, costs: &[Cost]) -> String {
     let plural = |writes| (count(writes), if writes == 1 { "" } else { "s" });
     let each = costs.iter().map(|cost| match *cost {
         Cost::OwnWrite => words!(lang, "with your write among them", "你的写入仍会丢失").into(),
+        Cost::UnacknowledgedWrite => words!(lang, "your write isn't acknowledged", "你的写入得不到确认").into(),
         Cost::Downtime => words!(lang, "more downtime", "停机更久").into(),
         Cost::LostWrites(writes) => {
             let (number, s) = plural(writes);

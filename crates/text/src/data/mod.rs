@@ -190,6 +190,20 @@ pub fn outcome(lang: Lang, operation: &Operation, only_copy: Option<MachineId>, 
     let back = operation.went_back_from.map(|_| texts(lang).went_back);
     match operation.state {
         OperationState::Pending => words!(lang, "waiting", "等待响应").to_owned(),
+        OperationState::Failed if let Some((answers, needed)) = operation.missed_quorum => {
+            say!(
+                lang,
+                "failed: only {answers} of {needed} needed copies answered",
+                "失败：需要 {needed} 个副本响应，只有 {answers} 个"
+            )
+        }
+        OperationState::Unknown if let Some((answers, needed)) = operation.missed_quorum => {
+            say!(
+                lang,
+                "never acknowledged: only {answers} of {needed} needed copies confirmed it",
+                "未得到确认：需要 {needed} 个副本，只有 {answers} 个确认"
+            )
+        }
         OperationState::Failed => match node.filter(|_| operation.is_refused) {
             Some(node) if operation.request.is_read => {
                 say!(lang, "failed: {node} doesn't serve reads now", "失败：{node} 目前不提供读服务")

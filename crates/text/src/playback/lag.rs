@@ -150,7 +150,12 @@ pub fn data_lost(lang: Lang, lost: LostWrites, rpo: Option<Rpo>) -> [String; 2] 
         Rpo::Time(most_us) => format!("RPO {}", length(lang, most_us)),
     });
     let is_missed = rpo.is_some_and(|rpo| !rpo.allows(lost.writes, lost.length_us()));
-    let full = say!(lang, "data lost: {time}, {number}", "丢失 {time}的数据，共 {number}");
+    // A single write that is overwritten covers no time.
+    let (full, time) = if lost.length_us() == 0 {
+        (say!(lang, "data lost: {number}", "丢失 {number}"), number)
+    } else {
+        (say!(lang, "data lost: {time}, {number}", "丢失 {time}的数据，共 {number}"), time)
+    };
     let short = if is_missed {
         say!(lang, "RPO missed: {time}", "超出 RPO：{time}")
     } else {

@@ -2,8 +2,8 @@
 
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_engine::scenario::{
-    Action, DataPath, Decision, Fallback, MasterStandby, Replication, ReplicationMode, Scenario, Setup, SingleNode,
-    Target,
+    Action, ActionError, DataPath, Decision, Fallback, MasterStandby, Replication, ReplicationMode, Scenario, Setup,
+    SingleNode, Target,
 };
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::shape::{Decider, Masters};
@@ -67,9 +67,27 @@ pub fn add_node(player: &Player, names: &Names, lang: Lang) -> Result<Addition, 
         let title = lang.edit().add_standby.to_owned();
         return Ok(Addition::Edit(Edit::replay(player, player, scenario, lang, title, edit::first_standby(lang))));
     }
+    if player.run().shape().has_conflicts() {
+        return with_another_node(player, names, lang).map(Addition::Edit);
+    }
     player.can(&Action::AddNode).map_err(|why| unable(lang, &why))?;
     let config = player.world().config();
     Ok(Addition::Live(edit::added(lang, &names.node(config.layout.data.len() as u8), joins(config))))
+}
+
+/// Returns the edit that replays the run with one more node, for a system whose nodes are fixed while it runs.
+fn with_another_node(player: &Player, names: &Names, lang: Lang) -> Result<Edit, String> {
+    let mut scenario = player.scenario().clone();
+    let (count, most) = scenario.system.count_mut(Target::Node(0)).expect("it has nodes");
+    if usize::from(*count) == most {
+        return Err(unable(lang, &ActionError::TooManyNodes(most)));
+    }
+    let notice = ha_lab_text::edit::build::added(lang, &names.node(*count));
+    *count += 1;
+    if let Some(problem) = scenario.validate().err().and_then(|problems| problems.0.into_iter().next()) {
+        return Err(problem_text(&problem, lang));
+    }
+    Ok(Edit::replay(player, player, scenario, lang, lang.edit().add_node.to_owned(), &notice))
 }
 
 /// Returns a master with one standby. After a failover the survivor has no standby, so it must be able to write without one.

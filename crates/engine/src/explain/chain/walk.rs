@@ -339,7 +339,9 @@ impl<'a> Walk<'a> {
         let has_no_program = machine.process().and_then(Node::keepalived).is_some_and(|it| !it.is_program_up());
         let defect = match machine.status() {
             Status::Frozen if only_connects => return Branch::SERVED,
-            Status::Up if (is_request || goal == Goal::Copy) && has_no_program => return Branch::stuck(End::Fault(id, Defect::ProgramDown)),
+            Status::Up if (is_request || goal == Goal::Copy) && has_no_program => {
+                return Branch::stuck(End::Fault(id, Defect::ProgramDown));
+            }
             Status::Booting | Status::Starting => {
                 return Branch::timer(id, Timeout::Start, self.world.start_left_us(id));
             }

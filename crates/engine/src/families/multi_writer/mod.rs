@@ -28,10 +28,14 @@ pub enum WriterRule {
     #[error("another action: the nodes of this system can't be changed while it runs")]
     HasFixedNodes,
     /// No node becomes master, and takes an address or a name with that.
-    #[error("discovery or a proxy: no node is promoted, so a virtual IP needs the key keepalived, and a DNS name the key dns")]
+    #[error(
+        "discovery or a proxy: no node is promoted, so a virtual IP needs the key keepalived, and a DNS name the key dns"
+    )]
     Router,
     /// Only a caller that chooses its node keeps contexts.
-    #[error("router: discovery, without an ingress: with keep_both, each client sends the versions that it has read to the node itself")]
+    #[error(
+        "router: discovery, without an ingress: with keep_both, each client sends the versions that it has read to the node itself"
+    )]
     DirectClients,
     /// The action needs several masters.
     #[error("another action: add needs product: multi-master or mysql-dual-master")]

@@ -19,8 +19,12 @@ pub(super) fn rule(lang: Lang, rule: WriterRule) -> String {
         _ if lang == Lang::En => rule.to_string(),
         WriterRule::HasNoRoles => "此系统支持的内容：任何节点都能写入，所以没有备节点、升主、备份或统一的日志".into(),
         WriterRule::HasFixedNodes => "其他操作：此系统不能在运行中增减节点".into(),
-        WriterRule::Router => "discovery 或代理：没有节点会升主，所以虚拟 IP 要用 keepalived 键，域名要用 dns 键".into(),
-        WriterRule::DirectClients => "router: discovery，且不加流量入口：使用 keep_both 时，客户端要把读到的版本直接发给节点".into(),
+        WriterRule::Router => {
+            "discovery 或代理：没有节点会升主，所以虚拟 IP 要用 keepalived 键，域名要用 dns 键".into()
+        }
+        WriterRule::DirectClients => {
+            "router: discovery，且不加流量入口：使用 keep_both 时，客户端要把读到的版本直接发给节点".into()
+        }
         WriterRule::NeedsMasters => "其他操作：add 需要 product: multi-master 或 mysql-dual-master".into(),
         WriterRule::NeedsMySql => "其他操作：此操作需要 product: mysql-dual-master".into(),
         WriterRule::IsCounter => "add，例如 add 1 to x：使用 conflicts: merge 时，x 是计数器".into(),

@@ -86,6 +86,8 @@ pub struct RunResult {
     pub(super) writes_at_risk: u64,
     /// Whether one of the lost writes is the user's own.
     pub(super) loses_own_write: bool,
+    /// The number of the user's writes that failed or got no answer.
+    pub(super) unacknowledged_writes: usize,
     /// What became of the read that is explained.
     pub(super) read: Option<OperationState>,
     pub(super) failovers: usize,
@@ -236,12 +238,20 @@ impl Offer {
             || after <= self.after.amount + self.saved() / NOISE_PARTS && after <= before + self.saved() / NOISE_PARTS
     }
 
+    /// Whether the user's read is fresh at the price of one of their writes.
+    fn fails_own_write(&self) -> bool {
+        self.before.read.is_some() && self.after.unacknowledged_writes > self.before.unacknowledged_writes
+    }
+
     /// Returns the other harms that the change makes worse.
     fn costs(&self) -> Vec<Cost> {
         let Self { before, after, harm, .. } = self;
         let mut costs = Vec::new();
         if *harm == HarmKind::LostWrites && after.loses_own_write && self.helps() {
             costs.push(Cost::OwnWrite);
+        }
+        if self.fails_own_write() {
+            costs.push(Cost::UnacknowledgedWrite);
         }
         if *harm != HarmKind::LostWrites && after.lost_writes > before.lost_writes {
             costs.push(Cost::LostWrites(after.lost_writes - before.lost_writes));
@@ -273,7 +283,7 @@ impl Offer {
         let Self { before, after, .. } = self;
         let doomed = |run: &RunResult| run.lost_writes + run.writes_at_risk;
         let endangers_data = doomed(after) > 2 * doomed(before) || after.split_brain_us > 2 * before.split_brain_us;
-        let fails_read = before.read.is_some() && after.read != Some(OperationState::Served);
+        let fails_read = before.read.is_some() && after.read != Some(OperationState::Served) || self.fails_own_write();
         // Another timeout avoids only this fault's loss, and protects no write from the next one.
         let fails_write =
             self.harm == HarmKind::LostWrites && (after.loses_own_write || self.setting.is_failure_timeout());

@@ -15,7 +15,7 @@ use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::Impact;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_systems::measure::{Level, OperationState};
+use ha_lab_systems::measure::{Level, Operation, OperationState};
 use ha_lab_text::analysis::advice::SideEffect;
 use ha_lab_text::{Lang, duration};
 
@@ -268,6 +268,9 @@ impl AdviceSearch {
         let traffic = recorder.traffic(player.now());
         let served: u64 = traffic.iter().map(|bucket| bucket.served).sum();
         let failed: u64 = traffic.iter().map(|bucket| bucket.failed).sum();
+        let is_unacknowledged = |it: &&Operation| {
+            !it.request.is_read && matches!(it.state, OperationState::Failed | OperationState::Unknown)
+        };
         RunResult {
             availability: recorder.run_availability(player.now()),
             lost_writes: recorder.losses().lost,
@@ -276,6 +279,7 @@ impl AdviceSearch {
             stale_reads: metrics.reads.stale,
             writes_at_risk: recorder.losses().at_risk,
             loses_own_write: recorder.operations().iter().any(|write| write.state == OperationState::Lost),
+            unacknowledged_writes: recorder.operations().iter().filter(is_unacknowledged).count(),
             read: self.read(player),
             failovers: recorder.failovers().len(),
             skipped_faults: player.run().skipped().iter().filter(|it| it.action.impact() == Impact::Harm).count(),

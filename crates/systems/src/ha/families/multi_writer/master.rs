@@ -290,7 +290,9 @@ impl Program for Master {
             Input::Closed { peer, reason } if has_data && self.replica.config.layout.data.contains(&peer) => {
                 self.closed(peer, reason, out);
             }
-            Input::Command(Command::Skip) if has_data && !self.replica.is_down => self.replica.persist(Update::Skip, Then::Nothing, out),
+            Input::Command(Command::Skip) if has_data && !self.replica.is_down => {
+                self.replica.persist(Update::Skip, Then::Nothing, out)
+            }
             _ => {}
         }
     }

@@ -163,6 +163,9 @@ impl CopyRecorder {
                     self.judge(at, key, None, operations);
                 }
             }
+            N::LacksQuorum { request, answered, needed } => {
+                operations.miss_quorum(request, answered.count_ones() as u8, needed);
+            }
             N::Returns { id, upto } => self.requests.returned(id, upto),
             N::Value { number, is_read, value } => operations.add_value(number, is_read, value),
             _ => {}

@@ -1,9 +1,9 @@
 //! The card of each machine in a tier.
 
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::{Node, Part};
 use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
+use ha_lab_systems::ha::{Node, Part};
 use ha_lab_text::stage::partition;
 
 use super::Source;
@@ -26,7 +26,9 @@ impl Source<'_> {
         let workers = if self.world.config().layout.is_direct_pool { Vec::new() } else { pool::workers(self.world) };
         let card = |(machine, mechanisms): (MachineId, &[Mechanism])| {
             let mut card = match self.part(machine) {
-                Part::Data(index) if !data.is_empty() && !self.is_program_down(machine) => self.data_node(data[usize::from(index)].clone(), mechanisms),
+                Part::Data(index) if !data.is_empty() && !self.is_program_down(machine) => {
+                    self.data_node(data[usize::from(index)].clone(), mechanisms)
+                }
                 Part::Member(_) => self.view.member_card(machine),
                 _ => self.server(machine, mechanisms),
             };
