@@ -18,6 +18,7 @@ use crate::ha::families::Boot;
 use crate::ha::inspect::Role;
 use crate::ha::limits::may_wait;
 use crate::ha::message::{self, Answer, Command, Op, OpKind};
+use crate::ha::service::Hop;
 use crate::ha::wait::{Goal, Query, Wait};
 use crate::ha::{GrayFailure, Ha, Program};
 
@@ -340,6 +341,10 @@ impl Program for Peer {
         self.replica.cost_us(message)
     }
 
+    fn callees(&self) -> Vec<(Hop, Vec<MachineId>)> {
+        self.replica.callees()
+    }
+
     fn role(&self) -> Role {
         Role::Peer
     }
@@ -356,7 +361,7 @@ impl Program for Peer {
         let serve =
             Wait::each([disk.clone(), Wait::Quorum(self.needed(query.is_read).into(), asked.map(copy).collect())]);
         match query.goal {
-            Goal::Serve => serve,
+            Goal::Serve | Goal::Call(_) => serve,
             Goal::Reject => serve.fails(),
             Goal::Copy => disk,
             _ => Wait::NOTHING,

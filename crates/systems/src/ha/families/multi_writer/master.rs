@@ -13,6 +13,7 @@ use crate::ha::families::Boot;
 use crate::ha::inspect::Role;
 use crate::ha::limits::BATCH;
 use crate::ha::message::{self, Answer, Command, Op, OpKind, Pos};
+use crate::ha::service::Hop;
 use crate::ha::wait::{Goal, Query, Rule, Timeout, Wait};
 use crate::ha::{GrayFailure, Ha, Program};
 
@@ -301,6 +302,10 @@ impl Program for Master {
         self.replica.cost_us(message)
     }
 
+    fn callees(&self) -> Vec<(Hop, Vec<MachineId>)> {
+        self.replica.callees()
+    }
+
     fn role(&self) -> Role {
         Role::Peer
     }
@@ -311,12 +316,12 @@ impl Program for Master {
 
     fn wait(&self, query: Query<'_>) -> Wait {
         match query.goal {
-            Goal::Serve | Goal::Check { .. } if self.replica.store.is_none() => {
+            Goal::Serve | Goal::Call(_) | Goal::Check { .. } if self.replica.store.is_none() => {
                 let copy = Wait::answers(1, self.replica.peers(), Goal::Reply);
                 let next = Wait::Timer(Timeout::Restore, SECOND_US);
                 Wait::any([Wait::each([copy, Wait::Disk, next]), Wait::Rule(Rule::NoData)])
             }
-            Goal::Serve => Wait::DiskPerRequest.needed_if(!query.is_read),
+            Goal::Serve | Goal::Call(_) => Wait::DiskPerRequest.needed_if(!query.is_read),
             Goal::Reject => Wait::DiskPerRequest.fails().possible_if(!query.is_read),
             _ => Wait::NOTHING,
         }

@@ -11,6 +11,7 @@ use super::{Conflicts, Note, Store, Update, Version, VersionVector, values_of};
 use crate::ha::families::Boot;
 use crate::ha::message::{Answer, Command, Message, OpKind, RequestId};
 use crate::ha::parts::gray::Gray;
+use crate::ha::service::Hop;
 use crate::ha::{Config, GrayFailure, Ha, Write};
 
 /// A client's request that waits for its answer.
@@ -78,6 +79,11 @@ impl<Then: Default> Replica<Then> {
     pub fn peers(&self) -> impl Iterator<Item = MachineId> + use<Then> {
         let me = self.me;
         (0..self.config.layout.data.len()).map(MachineId::from_index).filter(move |node| *node != me)
+    }
+
+    /// Returns [`Program::callees`](crate::ha::Program::callees). Behind an ingress, the node is the data system's first caller.
+    pub fn callees(&self) -> Vec<(Hop, Vec<MachineId>)> {
+        Vec::from_iter(self.config.layout.is_data_an_entry.then(|| (Hop::Database, Vec::new())))
     }
 
     pub fn cost_us(&self, message: &Message) -> Micros {
