@@ -24,7 +24,7 @@ const MAX_UNMATCHED: usize = 16_384;
 pub enum KeyEvent {
     /// This machine became master.
     Master(Part),
-    /// Another node became master, and this many acknowledged writes were lost.
+    /// This many acknowledged writes were lost, in a failover or in conflicts.
     Lost(u64),
     /// An outage began.
     Down,
@@ -58,6 +58,8 @@ pub struct DivergenceSearch {
     has_same_requests: bool,
     /// The first divergence in request outcomes.
     request: Option<Divergence>,
+    /// The first divergence in lost writes, if a side has no failovers that would report them.
+    loss: Option<Divergence>,
     first: Option<Divergence>,
 }
 
@@ -155,6 +157,7 @@ impl DivergenceSearch {
             request_deadline_us: deadline_us,
             has_same_requests: true,
             request: None,
+            loss: None,
             first: None,
         }
     }
@@ -193,10 +196,11 @@ impl DivergenceSearch {
         if self.has_same_requests {
             self.match_requests();
         }
+        self.loss = self.loss.or_else(|| self.loss_divergence());
         let shards = self.sides.each_ref().map(|side| side.metrics_recorder().shards());
         let divergences = (0..shards[0].min(shards[1]))
             .flat_map(|shard| [self.master_divergence(shard), self.outage_divergence(shard)]);
-        self.first = divergences.flatten().chain(self.request).min_by_key(|difference| difference.at);
+        self.first = divergences.flatten().chain(self.request).chain(self.loss).min_by_key(|difference| difference.at);
     }
 
     /// Removes requests that have finished on both sides, and records the earliest whose outcomes differ.
@@ -224,6 +228,19 @@ impl DivergenceSearch {
             events => events.map(|promotion| promotion.map(|(part, _)| KeyEvent::Master(part))),
         };
         Some(Divergence { at, shard, of: events })
+    }
+
+    fn loss_divergence(&self) -> Option<Divergence> {
+        let recorders = self.sides.each_ref().map(Side::metrics_recorder);
+        let (lost, losses) = (recorders.map(MetricsRecorder::lost), recorders.map(MetricsRecorder::last_loss));
+        let last = losses.into_iter().flatten().max_by_key(|loss| loss.until)?;
+        let has_conflicts = self.sides.iter().any(|side| side.run.shape().has_conflicts());
+        // The other side may be about to lose the same writes.
+        (has_conflicts && lost[0] != lost[1] && self.now > last.until.after(self.tolerance_us)).then(|| Divergence {
+            at: last.from,
+            shard: 0,
+            of: lost.map(|writes| Some(KeyEvent::Lost(writes))),
+        })
     }
 
     fn outage_divergence(&self, shard: u8) -> Option<Divergence> {
