@@ -141,6 +141,7 @@ impl Source<'_> {
             }),
             (Tier::Router, _) => Some(match config.router {
                 Router::Dns(dns) => vec!["DNS".to_owned(), ttl(dns.ttl_us)],
+                _ if config.shape().has_conflicts() => Vec::new(),
                 _ if config.has_haproxy_router() => vec!["HAProxy".to_owned(), t.finds_master.to_owned()],
                 _ if config.shards() > 1 => vec![t.finds_shard.to_owned()],
                 _ => vec![t.finds_master.to_owned()],
@@ -205,7 +206,7 @@ impl Source<'_> {
             }
             _ if config.layout.data.len() == 1 => Some(o.single.name),
             _ if config.layout.storage.is_some() => Some(o.shared_storage.name),
-            _ if self.world.config().is_scripted() => None,
+            _ if config.is_scripted() || config.shape().has_conflicts() => None,
             ReplicationMode::Async | ReplicationMode::SharedStorage => Some(o.asynchronous.name),
             ReplicationMode::SemiSync { .. } => Some(o.semi_sync.name),
             ReplicationMode::Sync => Some(o.sync.name),
