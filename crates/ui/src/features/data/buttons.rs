@@ -98,7 +98,7 @@ pub fn by_node(lab: &Lab, value: &str, link: &Link<Msg>) -> Html {
     let first = rows.iter().flatten().next().map(|first| field(lab, value, Msg::Send(first.action.clone()), link));
     html! {
         <div class="data-buttons">
-            <div>{ first }</div>
+            <div class="data-value">{ first }</div>
             <>{ for rows.iter().map(|row| html! { <div>{ for row.iter().map(button) }</div> }) }</>
         </div>
     }
