@@ -38,3 +38,24 @@ fn why_finds_the_cut_that_has_swapped_the_values() {
     assert!(text.contains("Each master applied the other's write last"), "{text}");
     assert!(text.contains("Without it, the copies agree."), "{text}");
 }
+
+#[test]
+fn why_says_that_a_larger_write_quorum_fails_the_write() {
+    let text = prints(&["run", "small-quorum", "--why"]);
+    assert!(text.contains("W: 2 → your read isn't stale, but your write isn't acknowledged"), "{text}");
+}
+
+#[test]
+fn why_finds_a_missing_quorum_behind_keepalived() {
+    let scenario = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("quorum-behind-keepalived.yaml");
+    let events = "events: [5s: kill B, 5s: service_crash C, 25s: restart C]";
+    std::fs::write(&scenario, format!("database: leaderless\nkeepalived: on\n{events}")).unwrap();
+    let text = prints(&["run", scenario.to_str().unwrap(), "--why"]);
+    assert!(text.contains("A gets too few answers for a quorum"), "{text}");
+}
+
+#[test]
+fn two_rules_first_differ_in_their_lost_writes() {
+    let text = prints(&["compare", "overwritten-write", "--set", "database.conflicts=keep_both", "--runs", "2"]);
+    assert!(text.contains("first difference at 00:1") && text.contains("loses 0."), "{text}");
+}

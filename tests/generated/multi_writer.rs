@@ -6,7 +6,10 @@ use ha_lab_sim::{Domain, Rng, SimTime};
 use ha_lab_systems::ha::multi_writer::{Key, store_of};
 use ha_lab_test_support::sampling::{sample_or, seeds};
 
-const FAULTS: [&str; 9] = [
+/// The first two need keepalived.
+const FAULTS: [&str; 11] = [
+    "service_crash {a}",
+    "service_crash {b}",
     "cut {a} {b}",
     "cut {a} -> {b}",
     "kill {a}",
@@ -20,19 +23,21 @@ const FAULTS: [&str; 9] = [
 
 /// Plays 40 s of faults that all end, and 50 s without faults, whose last 20 s have no requests. No disk is lost.
 fn play(rng: &mut Rng, database: &str, nodes: u64, has_wrong_clocks: bool) -> (String, Player) {
+    let has_keepalived = rng.below(3) == 0 && !database.contains("leaderless, conflicts: keep_both");
+    let (ingress, faults) = if has_keepalived { ("keepalived: on\n", &FAULTS[..]) } else { ("", &FAULTS[2..]) };
     let mut events = vec!["70s: load 0x".to_owned()];
     for start in (2..30).step_by(5) {
         let first = rng.below(nodes);
         let [a, b] =
             [first, (first + 1 + rng.below(nodes - 1)) % nodes].map(|index| char::from(b'A' + index as u8).to_string());
-        let fault = FAULTS[rng.below(FAULTS.len() as u64) as usize].replace("{a}", &a).replace("{b}", &b);
+        let fault = faults[rng.below(faults.len() as u64) as usize].replace("{a}", &a).replace("{b}", &b);
         events.push(format!("{start}s: {fault} for {}s", 1 + rng.below(12)));
         events.extend(
             has_wrong_clocks.then(|| format!("{start}s: clock_jump {b} {}s", 2 * rng.below(10).cast_signed() - 9)),
         );
     }
     let yaml = format!(
-        "database: {{{database}, nodes: {nodes}}}\nclients: {{sites: 3, rate: 12/s}}\nevents: [{}]",
+        "{ingress}database: {{{database}, nodes: {nodes}}}\nclients: {{sites: 3, rate: 12/s}}\nevents: [{}]",
         events.join(", ")
     );
     let mut player = Player::new(read(&yaml).unwrap_or_else(|error| panic!("{yaml}: {error}")));

@@ -174,20 +174,67 @@ fn two_clients_of_one_node_conflict_until_one_has_read_both_values() {
 }
 
 #[test]
-fn each_system_serves_in_zones_behind_a_proxy_and_behind_app_servers() {
+fn each_system_serves_in_zones_and_behind_each_kind_of_front() {
     for product in ["multi-master", "mysql-dual-master", "leaderless"] {
-        for around in ["router: proxy", "app: 2", "app: 2\ncache: 1", "zones: 2"] {
+        for around in [
+            "router: proxy",
+            "app: 2",
+            "app: 2\ncache: 1",
+            "zones: 2",
+            "keepalived: on",
+            "dns: on",
+            "global_balancer: on",
+        ] {
             let yaml = format!("database: {product}\n{around}\nevents: [2s: write x, 4s: kill A, 25s: read x]");
             assert_eq!(play(&yaml, 30).states(), [Acknowledged, Served], "{yaml}");
         }
     }
 }
 
+fn behind_keepalived(product: &str, events: &str, seconds: u64) -> Outcome {
+    play(&format!("database: {product}\nkeepalived: on\nevents: [{events}]"), seconds)
+}
+
+#[test]
+fn only_the_holder_of_the_virtual_ip_gets_requests_that_name_no_node() {
+    let outcome = behind_keepalived("multi-master", "2s: write x, 3s: write x on B, 5s: kill A, 12s: write x", 15);
+    let nodes = outcome.0.metrics_recorder().operations().iter().map(|it| it.node.unwrap().index());
+    assert_eq!((nodes.collect::<Vec<_>>(), outcome.states()), (vec![0, 1, 1], vec![Acknowledged; 3]));
+}
+
+#[test]
+fn a_database_that_crashes_beside_keepalived_replicates_nothing_until_it_is_restarted() {
+    let events = "2s: write x, 5s: service_crash A, 10s: write x, 20s: restart A";
+    for product in ["multi-master", "mysql-dual-master"] {
+        assert_eq!(behind_keepalived(product, events, 19).copies(), ["1", "2"]);
+        assert_eq!(behind_keepalived(product, events, 22).copies(), ["2", "2"]);
+    }
+    assert_eq!(behind_keepalived("leaderless", events, 19).copies(), ["1", "2", "2"]);
+    // The other MySQL server was refused, and waits for source_connect_retry.
+    let events = format!("{events}, 30s: write x on A");
+    assert_eq!(behind_keepalived("mysql-dual-master", &events, 60).copies(), ["3", "2"]);
+    assert_eq!(behind_keepalived("mysql-dual-master", &events, 70).copies(), ["3", "3"]);
+}
+
+#[test]
+fn two_holders_of_the_virtual_ip_take_writes_that_conflict() {
+    let events = "2s: partition A clients1 | B clients2, 10s: write x, 12s: write x from clients2, 15s: heal";
+    assert_eq!(behind_keepalived("multi-master", events, 30).states(), [Lost, Acknowledged]);
+}
+
+#[test]
+fn a_request_without_a_quorum_says_how_many_copies_answered() {
+    let outcome = run("leaderless, w: 3", "2s: kill C, 4s: write x on A, 8s: read x on A");
+    let quorums = outcome.0.metrics_recorder().operations().iter().map(|it| it.missed_quorum);
+    assert_eq!(quorums.collect::<Vec<_>>(), [Some((2, 3)), None]);
+}
+
 #[test]
 fn what_a_system_lacks_is_refused_with_the_reason() {
     for (yaml, reason) in [
         ("database: multi-master\nevents: [5s: promote B]", "no standby, promotion"),
-        ("database: multi-master\nrouter: vip", "none owns a virtual IP"),
+        ("database: multi-master\nrouter: vip", "the key keepalived"),
+        ("database: {product: leaderless, conflicts: keep_both}\nkeepalived: on", "without an ingress"),
         ("database: multi-master\nevents: [5s: insert on A]", "mysql-dual-master"),
         ("database: {product: multi-master, conflicts: merge}\nevents: [5s: write x]", "x is a counter"),
         ("database: {product: mysql-dual-master, nodes: 3}", "two nodes"),

@@ -72,6 +72,20 @@ fn a_system_built_from_one_machine_fails_over_at_every_size() {
 }
 
 #[test]
+fn masters_are_added_by_replaying_the_run_up_to_their_limit() {
+    let player = |product: &str| Player::new(ha_lab_engine::scenario::read(&format!("database: {product}")).unwrap());
+    let mut masters = player("multi-master");
+    for nodes in 3..=4 {
+        add(&mut masters);
+        assert_eq!(masters.run().layout().data.len(), nodes);
+    }
+    for (player, reason) in [(masters, "4"), (player("mysql-dual-master"), "two nodes")] {
+        let refusal = add_node(&player, &names(&player), Lang::En).unwrap_err();
+        assert!(refusal.contains(reason), "{refusal}");
+    }
+}
+
+#[test]
 fn a_shorter_timeout_replays_the_same_fault_with_a_shorter_outage() {
     let mut player = Player::new(Scenario::default());
     wait(&mut player, 5);
