@@ -17,7 +17,7 @@ use ha_lab_systems::measure::TierRecorder;
 use ha_lab_typed::yaml::Entry;
 
 pub use self::later::is_installed;
-pub(crate) use self::later::{cluster_state, conditions};
+pub(crate) use self::later::{cluster_state, conditions, first_node_of_pod, has_heir, member_memory, share_member_log};
 pub use self::paper_raft::{RaftRule, StepError};
 use crate::explain::{self, ClusterState, Condition};
 use crate::lesson::Metric;
@@ -117,7 +117,14 @@ pub fn install() {
 }
 
 mod later {
-    use super::{ClusterState, Condition, Family, Ha, Referee, TierRecorder, World, explain, paper_raft};
+    use ha_lab_systems::ha::Node;
+    use ha_lab_systems::ha::kubernetes::Cluster;
+    use ha_lab_systems::ha::manager::MemberDisk;
+    use ha_lab_systems::ha::manager::registry::{Registry, UNHEARD};
+
+    use super::{
+        ClusterState, Condition, Config, Family, Ha, MachineId, Referee, TierRecorder, World, explain, paper_raft,
+    };
 
     ha_lab_systems::on_demand! {
         pub(super) fn referee(family: Family) -> Option<Box<dyn Referee>> = |family| match family {
@@ -126,5 +133,15 @@ mod later {
         };
         pub(crate) fn conditions(world: &World<Ha>, traffic: &TierRecorder) -> Vec<Condition> = explain::conditions;
         pub(crate) fn cluster_state(world: &World<Ha>) -> Option<(ClusterState, bool)> = explain::cluster_state;
+        pub(crate) fn first_node_of_pod(config: &Config, pod: MachineId) -> Option<MachineId> =
+            |config, pod| Cluster::initial(config).pod(pod)?.node;
+        pub(crate) fn has_heir(registry: &Registry, shard: u8) -> bool = |registry, shard| registry.heir(shard, UNHEARD).is_some();
+        pub(crate) fn member_memory(disk: &MemberDisk) -> Vec<(usize, usize)> = MemberDisk::memory;
+        /// Makes a member's disk share memory with the others, and its process with its disk.
+        pub(crate) fn share_member_log(disk: &mut MemberDisk, process: Option<&mut Node>, others: &[MemberDisk]) =
+            |disk, process, others| {
+                others.iter().for_each(|other| disk.share(other));
+                process.into_iter().for_each(|process| process.share(disk));
+            };
     }
 }

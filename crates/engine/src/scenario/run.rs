@@ -13,7 +13,6 @@ use ha_lab_systems::event_loop;
 use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::kubernetes::inspect::is_free_slot;
 use ha_lab_systems::ha::manager::EnsembleConfig;
-use ha_lab_systems::ha::manager::registry::UNHEARD;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::roles::{Roles, Watch};
 use ha_lab_systems::ha::shape::Decider;
@@ -625,7 +624,7 @@ impl Run {
         match registry.shard(shard) {
             None => Err(ActionError::NoSuchShard(shard)),
             Some(known) if known.owner.is_some() => Err(ActionError::ShardHasOwner(shard)),
-            Some(_) if registry.heir(shard, UNHEARD).is_none() => Err(ActionError::NobodyToOwn(shard)),
+            Some(_) if !crate::families::has_heir(registry, shard) => Err(ActionError::NobodyToOwn(shard)),
             Some(_) => Ok(leader),
         }
     }

@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use ha_lab_sim::{LinkSpec, MachineId, MachineSpec, Micros, WorldSpec};
-use ha_lab_systems::ha::kubernetes::Cluster;
 use ha_lab_systems::ha::master_standby::expel_detection;
 use ha_lab_systems::ha::pool::BalancerProduct;
 use ha_lab_systems::ha::product::ProductKind;
@@ -172,8 +171,7 @@ impl Scenario {
         let clock = self.machines.clocks.iter().find(|clock| is(&clock.on));
         let deployment = self.kubernetes().map(|cluster| cluster.deployment).filter(|_| layout.is_pod(id));
         // A pod is up if it has a node that is.
-        let hardware =
-            if deployment.is_some() { Cluster::initial(config).pod(id).and_then(|pod| pod.node) } else { Some(id) };
+        let hardware = if deployment.is_some() { crate::families::first_node_of_pod(config, id) } else { Some(id) };
         MachineSpec {
             boot_us: self.machines.boot_us,
             start_us: deployment.and_then(|deployment| deployment.startup_us).unwrap_or(self.machines.start_us),

@@ -11,7 +11,6 @@
 //! ```
 
 use super::config::{Config, Decision};
-use super::manager::registry::Registry;
 
 /// The general properties of a system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -105,7 +104,7 @@ impl Config {
     /// Returns a shard's initial replicas (bit *i*: data node *i*): all nodes, unless a manager places them.
     pub fn first_holders(&self, shard: u8) -> u8 {
         match self.cluster() {
-            Some(_) => Registry::cold(self).shards()[usize::from(shard)].holders,
+            Some(_) => super::families::first_holders(self, shard),
             None => ((1_u16 << self.layout.data.len()) - 1) as u8,
         }
     }

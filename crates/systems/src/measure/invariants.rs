@@ -169,7 +169,8 @@ impl InvariantChecker {
     /// Compares the members' applied states. Occasional checks are enough, because a divergence persists.
     pub fn audit(&mut self, at: SimTime, world: &World<Ha>) {
         if self.violation.is_none()
-            && let Some(invariant) = audit(world)
+            && world.config().ensemble().is_some()
+            && let Some(invariant) = super::families::audit_members(world)
         {
             self.record_violation(at, invariant);
         }

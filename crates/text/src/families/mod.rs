@@ -13,6 +13,8 @@ use ha_lab_systems::ha::message::{Message, Timer};
 use ha_lab_systems::ha::note::Note;
 
 use self::cluster::{ensemble, registry};
+pub use self::later::install;
+pub(crate) use self::later::{member_activity, member_message};
 pub(crate) use self::multi_writer::labels::WriterOptions;
 pub(crate) use self::paper_raft::step_error;
 use crate::stage::tiers;
@@ -60,3 +62,15 @@ pub(crate) fn figure_arrow(lang: Lang, message: &Message, config: &Config, names
 /// The fixed texts of the families, for the tests that check all of them.
 #[cfg(test)]
 pub(crate) use self::paper_raft::board::BoardTexts;
+
+mod later {
+    use ha_lab_systems::ha::message::Brief;
+
+    use super::ensemble::{self, MemberActivity};
+    use crate::{Lang, Names};
+
+    ha_lab_systems::on_demand! {
+        pub(crate) fn member_activity(lang: Lang, activity: MemberActivity, names: &Names, brief: bool) -> String = ensemble::membership;
+        pub(crate) fn member_message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> = ensemble::message;
+    }
+}

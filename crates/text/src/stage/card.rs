@@ -2,7 +2,8 @@
 
 use ha_lab_sim::{MachineId, Micros};
 
-use crate::families::cluster::ensemble::{MemberActivity, membership};
+use crate::families::cluster::ensemble::MemberActivity;
+use crate::families::member_activity;
 use crate::{Lang, Names, Terminology, duration, length, nines, percent, ppm};
 
 /// What a node is doing, with the numbers for its status line.
@@ -197,7 +198,7 @@ pub fn doing(lang: Lang, doing: NodeActivity, names: &Names) -> String {
             let since = countdown(lang, since_us);
             say!(lang, "down for {since}", "已宕机 {since}")
         }
-        NodeActivity::Member(activity) => membership(lang, activity, names, false),
+        NodeActivity::Member(activity) => member_activity(lang, activity, names, false),
         NodeActivity::DatabaseDown { restarting: true } => {
             words!(lang, "the agent is restarting it", "守护进程正在重启它").into()
         }
@@ -241,7 +242,7 @@ pub fn doing_briefly(lang: Lang, activity: NodeActivity, names: &Names) -> Strin
             let since = countdown(lang, since_us);
             say!(lang, "frozen for {since}", "已冻结 {since}")
         }
-        NodeActivity::Member(activity) => membership(lang, activity, names, true),
+        NodeActivity::Member(activity) => member_activity(lang, activity, names, true),
         NodeActivity::HandsOver { .. } | NodeActivity::Starts | NodeActivity::DatabaseDown { .. } => {
             doing(lang, activity, names)
         }

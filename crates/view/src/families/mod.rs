@@ -81,6 +81,22 @@ pub(crate) trait Stage {
         None
     }
 
+    /// Returns [`data_buttons`].
+    fn data_buttons(
+        &self,
+        _player: &Player,
+        _value: &str,
+        _names: &Names,
+        _lang: Lang,
+    ) -> Option<Vec<Vec<DataButton>>> {
+        None
+    }
+
+    /// Whether requests wait in a data node's own queue.
+    fn has_queue(&self, _world: &World<Ha>, _node: MachineId) -> bool {
+        false
+    }
+
     /// Returns what the caption says about shards.
     fn shard_news(&self, _player: &Player, _situation: &Situation) -> Option<ShardNews> {
         None
@@ -156,7 +172,7 @@ pub(crate) fn system_fields(form: &mut crate::forms::settings::Form, lang: Lang)
 
 /// Returns the rows of buttons that take the place of Write and Read, if any node takes writes. `value` is that of the next write.
 pub fn data_buttons(player: &Player, value: &str, names: &Names, lang: Lang) -> Vec<Vec<DataButton>> {
-    multi_writer::buttons(player, value, names, lang)
+    of_system(player.world().config()).find_map(|it| it.data_buttons(player, value, names, lang)).unwrap_or_default()
 }
 
 /// Says whether the copies agree, if any node takes writes. Returns that too.
@@ -168,6 +184,7 @@ pub fn agreement(player: &Player, lang: Lang) -> Option<(bool, &'static str)> {
 /// Lets a split page run and draw every system.
 pub fn install() {
     ha_lab_engine::families::install();
+    ha_lab_text::families::install();
     later::install();
 }
 
@@ -185,7 +202,7 @@ mod later {
             Family::MultiWriter => &super::multi_writer::Writers,
         };
 
-        // The others are for a layout that has a service's tiers, a manager's box or a lock.
+        // The others are for a layout that has a service's tiers, a manager's box, a lock or members.
         pub(crate) fn fit_tiers(layout: &Layout, plan: &Plan, size: (f64, f64), zoom: (f64, f64)) -> (StageLayout, f64) = service::fit;
         pub(crate) fn route(tiers: &ServiceStage, from: MachineId, to: MachineId) -> (Path, bool) = ServiceStage::route;
         pub(crate) fn moving(player: &Player, stage: &StageLayout, speed_permille: u32, is_calm: bool) -> Vec<Moving> = service::moving;
@@ -200,5 +217,7 @@ mod later {
             zoom: (f64, f64),
         ) -> (StageLayout, f64) = lock::fit;
         pub(crate) fn show_contenders(view: View, picture: &mut Picture) = lock::show_contenders;
+        pub(crate) fn member_activity(player: &Player, member: MachineId) -> NodeActivity =
+            |player, member| cluster::cards::member_view(player, member).doing;
     }
 }

@@ -95,10 +95,7 @@ fn error_of(player: &Player, node: MachineId, answer: Kind) -> Failure {
         Failure::NotMaster
     } else if machine.process().is_some_and(Node::is_gray) {
         Failure::Error
-    } else if crate::families::service::pool_cards::workers(player.world())
-        .iter()
-        .any(|worker| worker.machine == node && worker.queued > 0)
-    {
+    } else if crate::families::of_system(player.world().config()).any(|it| it.has_queue(player.world(), node)) {
         Failure::QueueFull
     } else if any_data(DataNode::is_poisoned) {
         Failure::BadData

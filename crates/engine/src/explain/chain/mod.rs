@@ -194,9 +194,6 @@ impl Chain {
         if !ends.iter().all(|end| matches!(end, End::Cycle(_))) {
             ends.retain(|end| !matches!(end, End::Cycle(_)));
         }
-        // An ingress that leads straight to the data nodes isn't what a missing quorum is about.
-        let lacks_copies = world.config().layout.is_data_an_entry && needs.iter().any(|need| need.goal == Goal::Copy);
-        let (hop, place) = if lacks_copies { (Hop::Database, Place::Database) } else { (hop, place) };
         let needs = if hop == Hop::Database { main_needs(world, walk.shard, needs) } else { Vec::new() };
         let (shard, is_read) = (walk.shard, walk.is_read);
         Self { caller, hop, shard, is_read, place, targets: Vec::new(), refuser: None, progress, ends, needs }

@@ -7,6 +7,7 @@ use ha_lab_systems::ha::{Log, Node};
 use ha_lab_systems::sort;
 
 use super::Run;
+use crate::families::{member_memory, share_member_log};
 
 impl Run {
     /// Returns the number of requests that wait in the queues of a service's tiers. They have no timer or message of their own.
@@ -28,12 +29,7 @@ impl Run {
         let mut disks: Vec<MemberDisk> = Vec::new();
         self.world.share_memory(|mut process, durable| {
             if let Some(disk) = durable.member.as_deref_mut() {
-                for other in &disks {
-                    disk.share(other);
-                }
-                if let Some(process) = process.as_deref_mut() {
-                    process.share(disk);
-                }
+                share_member_log(disk, process.as_deref_mut(), &disks);
                 disks.push(disk.clone());
             }
             let logs = process.into_iter().flat_map(Node::logs_mut);
@@ -48,7 +44,7 @@ impl Run {
             }
         });
         let data = known.iter().flat_map(Log::memory);
-        let pieces: BTreeMap<usize, usize> = sort::into_tree(data.chain(disks.iter().flat_map(MemberDisk::memory)));
+        let pieces: BTreeMap<usize, usize> = sort::into_tree(data.chain(disks.iter().flat_map(member_memory)));
         pieces.values().sum()
     }
 }

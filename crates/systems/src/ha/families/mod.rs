@@ -21,7 +21,7 @@ use super::message::{Brief, Message};
 use super::note::Note;
 use super::shape::{Decider, Shape};
 use super::topic::Purpose;
-use super::{Durable, Node, Program, client, fencing, router, sentinel, storage};
+use super::{Durable, Node, Program, Write, client, fencing, router, sentinel, storage};
 
 /// A family besides master-standby.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -128,6 +128,10 @@ crate::on_demand! {
         Family::MultiWriter => &multi_writer::Nodes,
     };
     pub(super) fn update_store(store: &mut Rc<multi_writer::Store>, update: &multi_writer::Update) = multi_writer::write_to_disk;
+    pub(super) fn update_member(disk: &mut cluster::manager::MemberDisk, write: Write) = cluster::manager::MemberDisk::apply;
+    pub(super) fn first_holders(config: &Config, shard: u8) -> u8 =
+        |config, shard| cluster::manager::registry::Registry::cold(config).shards()[usize::from(shard)].holders;
+    fn popularity(config: &Config, cache: service::CacheConfig) -> service::Popularity = service::Popularity::new;
 }
 
 /// Returns the processes of a system's families, with master-standby last.

@@ -191,14 +191,9 @@ impl Durable {
                     disk.apply(*write);
                 }
             }
-            Write::Raft(write) => {
-                if let Some(MemberDisk::Raft(disk)) = self.member.as_deref_mut() {
-                    disk.apply(write);
-                }
-            }
-            Write::Zab(write) => {
-                if let Some(MemberDisk::Zab(disk)) = self.member.as_deref_mut() {
-                    disk.apply(write);
+            Write::Raft(_) | Write::Zab(_) => {
+                if let Some(disk) = &mut self.member {
+                    crate::ha::families::update_member(disk, write);
                 }
             }
         }

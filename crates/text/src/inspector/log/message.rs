@@ -72,7 +72,7 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
 /// Describes a message with its key fields.
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
     if names.terminology != Terminology::Pair
-        && let Some(rendered) = ensemble::message(lang, brief, names)
+        && let Some(rendered) = crate::families::member_message(lang, brief, names)
     {
         return rendered;
     }

@@ -10,7 +10,7 @@ use ha_lab_text::{Lang, Names};
 use crate::families::DataButton;
 
 /// Returns the rows of buttons. `value` is what the user has typed for the next write.
-pub(in crate::families) fn buttons(player: &Player, value: &str, names: &Names, lang: Lang) -> Vec<Vec<DataButton>> {
+pub(super) fn buttons(player: &Player, value: &str, names: &Names, lang: Lang) -> Vec<Vec<DataButton>> {
     let (world, layout) = (player.world(), player.run().layout());
     let target = |machine: MachineId| Target::of(layout, machine);
     let of_node = |button: Button, node: MachineId| {

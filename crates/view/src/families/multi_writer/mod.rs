@@ -14,8 +14,7 @@ use ha_lab_systems::ha::note;
 use ha_lab_text::families::multi_writer::explain::Fact;
 use ha_lab_text::{Lang, Names};
 
-pub(super) use self::buttons::buttons;
-use super::Stage;
+use super::{DataButton, Stage};
 use crate::stage::View;
 use crate::stage::card::{Card, Tag};
 
@@ -33,10 +32,14 @@ impl Stage for Writers {
         cards::value(view, machine)
     }
 
+    fn data_buttons(&self, player: &Player, value: &str, names: &Names, lang: Lang) -> Option<Vec<Vec<DataButton>>> {
+        Some(buttons::buttons(player, value, names, lang))
+    }
+
     fn caption(&self, player: &Player, situation: &Situation) -> Option<[[String; 2]; 2]> {
         let (names, mut data) = (Names::of_player(player), facts::of_data(player));
-        // Beside the reason for failing requests, there is room for one sentence.
-        if matches!(situation, Situation::Failing(_)) {
+        // Beside a fault, there is room for one sentence.
+        if !matches!(situation, Situation::Running) {
             data.truncate(1);
         }
         let system = facts::of_system(player).filter(|_| matches!(situation, Situation::Running));

@@ -9,7 +9,7 @@ pub mod stage;
 pub mod tier_facts;
 
 use ha_lab_engine::player::Player;
-use ha_lab_sim::World;
+use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_text::Names;
 
@@ -23,6 +23,10 @@ use crate::stage::{Picture, Subset, View};
 pub(super) struct Service;
 
 impl Stage for Service {
+    fn has_queue(&self, world: &World<Ha>, node: MachineId) -> bool {
+        pool_cards::workers(world).iter().any(|worker| worker.machine == node && worker.queued > 0)
+    }
+
     fn plan(&self, options: &mut StageOptions, player: &Player, names: &Names, _: &Subset) {
         options.service.get_or_insert_with(|| Plan::of(player, names));
     }

@@ -13,7 +13,7 @@ use ha_lab_text::stage::links::texts;
 use ha_lab_text::{Lang, MemberActivity, NodeActivity};
 
 use crate::data::replicas::replication;
-use crate::families::cluster::cards::member_view;
+use crate::families::member_activity;
 use crate::stage::card::checks::{backend, holds_vip};
 use crate::stage::card::node::current_routes;
 
@@ -171,7 +171,7 @@ impl<'a> Roles<'a> {
         } else if node.member().is_some() {
             // Its card calls a leader a candidate until it has taken over.
             let is_taking_over =
-                matches!(member_view(self.player, master).doing, NodeActivity::Member(MemberActivity::Takes { .. }));
+                matches!(member_activity(self.player, master), NodeActivity::Member(MemberActivity::Takes { .. }));
             return (!is_taking_over).then_some(Payload::Log);
         } else {
             replication(self.world, master, standby)?

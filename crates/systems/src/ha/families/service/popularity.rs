@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use ha_lab_sim::Domain;
 
+use super::CacheConfig;
 use crate::ha::config::Config;
 use crate::ha::entry::RequestId;
 
@@ -26,7 +27,10 @@ pub(crate) struct Popularity {
 impl Popularity {
     /// Returns the popularity, if the service has a cache. Without one, items make no difference.
     pub fn of(config: &Config) -> Option<Self> {
-        let cache = config.service.as_ref()?.cache?;
+        Some(crate::ha::families::popularity(config, config.service.as_ref()?.cache?))
+    }
+
+    pub(in crate::ha) fn new(config: &Config, cache: CacheConfig) -> Self {
         let skew = f64::from(cache.skew_permille) / 1_000.0;
         let sums = (1..=cache.items).scan(0, |sum, rank| {
             *sum += (TOP_WEIGHT / libm::pow(rank.into(), skew)) as u64;
@@ -35,7 +39,7 @@ impl Popularity {
         let groups = if config.clients.home_shards { config.layout.clients.len() as u8 } else { 0 };
         let of_group =
             |client_group| (0..cache.items).map(move |item| config.item_of_group(client_group, item, cache.items));
-        Some(Self { seed: config.seed, cumulative: sums.collect(), at_home: (0..groups).flat_map(of_group).collect() })
+        Self { seed: config.seed, cumulative: sums.collect(), at_home: (0..groups).flat_map(of_group).collect() }
     }
 
     /// Returns a request's item. The user's own value comes after all others.

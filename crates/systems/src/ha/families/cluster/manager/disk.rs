@@ -8,6 +8,7 @@ use super::config::{EnsembleConfig, Protocol};
 use super::entries::LogRef;
 use super::service::{Cmd, Ensemble, State};
 use super::{raft, zab};
+use crate::ha::Write;
 use crate::ha::config::Config;
 use crate::ha::message::{EnsembleStatus, Op, OpKind};
 
@@ -21,6 +22,15 @@ pub enum MemberDisk {
 }
 
 impl MemberDisk {
+    /// Applies a synced write of its protocol.
+    pub(in crate::ha) fn apply(&mut self, write: Write) {
+        match (self, write) {
+            (Self::Raft(disk), Write::Raft(write)) => disk.apply(write),
+            (Self::Zab(disk), Write::Zab(write)) => disk.apply(write),
+            _ => {}
+        }
+    }
+
     /// Returns the initial disk of member number `index`.
     ///
     /// After a warm start the first member is leader: all have voted for it in term 1, or accepted its epoch 1. After a
