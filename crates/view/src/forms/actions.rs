@@ -156,7 +156,7 @@ pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<Action
         _ if action.descriptor().needs_disk && !kind.has_disk => false,
         (Action::RestoreBackup { .. }, _) if config.nodes.backup.is_none() => false,
         (Action::FireTimer { .. }, _) => kind.has_timeout,
-        _ if config.shape().has_conflicts() && ha_lab_engine::families::rules_out(action, config).is_some() => false,
+        _ if ha_lab_engine::families::rules_out(action, config).is_some() => false,
         _ if action.descriptor().needs_agent && config.agent().is_none() || !action.suits(config) => false,
         // Sentinels choose the new master themselves.
         (Action::Switchover { .. }, _) if !config.layout.sentinels.is_empty() => false,

@@ -334,12 +334,8 @@ fn kinds(current: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)
         | Action::ForceNewCluster { .. }
         | Action::ManagerFull { .. } => targets.shape.has_ensemble(),
         Action::Promote { .. } if targets.shape.has_ensemble() => false,
-        _ if targets.shape.has_conflicts()
-            && ha_lab_engine::families::rules_out(action, &targets.scenario.config(0)).is_some() =>
-        {
-            false
-        }
-        Action::Add { .. } | Action::Insert { .. } | Action::Skip { .. } => targets.shape.has_conflicts(),
+        _ if ha_lab_engine::families::rules_out(action, &targets.scenario.config(0)).is_some() => false,
+        Action::Add { .. } | Action::Insert { .. } | Action::Skip { .. } => true,
         Action::PauseApply { .. } | Action::ResumeApply { .. } | Action::LargeWrite { .. } | Action::Reinit { .. } => {
             action.suits(&targets.scenario.config(0))
         }
