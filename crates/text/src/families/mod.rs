@@ -7,6 +7,7 @@ pub mod paper_raft;
 pub mod service;
 
 use ha_lab_engine::families::FamilyRule;
+use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Config;
 use ha_lab_systems::ha::message::{Message, Timer};
@@ -51,6 +52,11 @@ pub(crate) fn rule(lang: Lang, rule: FamilyRule) -> String {
 /// Returns the label of such a note in a sequence figure, if it has one.
 pub(crate) fn figure_note(lang: Lang, note: Note, names: &Names) -> Option<String> {
     if let Note::MultiWriter(note) = note { multi_writer::figure_note(lang, note, names) } else { None }
+}
+
+/// Returns the label of the user's request or of its answer in a sequence figure, if a family has one of its own.
+pub(crate) fn figure_request(lang: Lang, message: &Message, player: &Player, names: &Names) -> Option<String> {
+    player.world().config().multi_writer().and_then(|_| multi_writer::figure_request(lang, message, player, names))
 }
 
 /// Returns the label of a message that has a family's own type in a sequence figure, if it has one.

@@ -12,22 +12,6 @@ use ha_lab_systems::measure::Operation;
 use super::Wording;
 
 impl Wording<'_> {
-    /// Returns the label of the user's write or of the answer to a read, in a system whose values aren't those of a log.
-    fn without_log(&self, message: &ha_lab_engine::sequence::Message) -> Option<String> {
-        use ha_lab_systems::ha::message::{Answer, Message};
-        let request = message.body.as_ref()?.request()?.own().filter(|_| self.config().shape().has_conflicts())?;
-        let operation = self.player.metrics_recorder().operations().iter().find(|it| it.request == request)?;
-        match message.body.as_ref()? {
-            Message::Request { .. } if request.change != ha_lab_systems::ha::own_value::Change::Set => {
-                Some(self.labels().request(request, self.names))
-            }
-            Message::Response { answer: Answer::Done(_), .. } if request.is_read => {
-                Some(self.names.result(self.lang, operation))
-            }
-            _ => None,
-        }
-    }
-
     /// Returns an arrow's label.
     pub fn arrow(&self, arrow: &Arrow) -> String {
         let (lang, message) = (self.lang, arrow.last());
@@ -38,7 +22,9 @@ impl Wording<'_> {
         if is_unsent && !is_in_flight {
             return words!(lang, "attempt to connect", "尝试建立连接").into();
         }
-        let label = self.without_log(message).or_else(|| self.traffic(arrow)).unwrap_or_else(|| self.message(arrow));
+        let own =
+            message.body.as_ref().and_then(|body| crate::families::figure_request(lang, body, self.player, self.names));
+        let label = own.or_else(|| self.traffic(arrow)).unwrap_or_else(|| self.message(arrow));
         // A leader's heartbeat that isn't the last one is drawn because of its epoch.
         let names_epoch = message.topic == Topic::Copy && arrow.names_epoch
             || matches!(message.topic, Topic::Heartbeat | Topic::LeaderHeartbeat) && !message.is_answer;

@@ -68,17 +68,8 @@ fn candidates(scenario: &Scenario, lang: Lang) -> Vec<Candidate> {
     let t = lang.edit();
     let plain = |pointer| Candidate { pointer, ..Candidate::default() };
     let named = |pointer, name| Candidate { name: Some(name), ..plain(pointer) };
-    if scenario.shape().has_conflicts() {
-        return [
-            "/leaderless/w",
-            "/leaderless/r",
-            "/conflicts",
-            "/binlog_format",
-            "/replica_exec_mode",
-            "/multi_master/nodes",
-        ]
-        .map(plain)
-        .into();
+    if let Some(own) = crate::families::quick_settings(scenario) {
+        return own.iter().copied().map(plain).collect();
     }
     let mut all = if scenario.shape().is_managed() {
         let has_leases =

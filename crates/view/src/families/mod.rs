@@ -170,6 +170,16 @@ pub(crate) fn system_fields(form: &mut crate::forms::settings::Form, lang: Lang)
     multi_writer::form::fields(form, lang);
 }
 
+/// Returns the options that the stage offers, if a system has none of the usual ones.
+pub(crate) fn quick_settings(scenario: &Scenario) -> Option<&'static [&'static str]> {
+    scenario.multi_writer().map(|_| multi_writer::QUICK_SETTINGS)
+}
+
+/// Returns what the calculator says about a system besides its block diagram.
+pub fn calculator_note(scenario: &Scenario, lang: Lang) -> Option<String> {
+    multi_writer::quorums::quorums(scenario, lang)
+}
+
 /// Returns the rows of buttons that take the place of Write and Read, if any node takes writes. `value` is that of the next write.
 pub fn data_buttons(player: &Player, value: &str, names: &Names, lang: Lang) -> Vec<Vec<DataButton>> {
     of_system(player.world().config()).find_map(|it| it.data_buttons(player, value, names, lang)).unwrap_or_default()

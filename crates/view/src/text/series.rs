@@ -4,8 +4,6 @@ use ha_lab_engine::scenario::{Scenario, Theory};
 use ha_lab_study::predict::{Model, Series, Utilization, ZONE_MTTF_FACTOR, overloaded, routers, tiers};
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_text::calculator::percent;
-use ha_lab_theory::Share;
 
 use ha_lab_text::stage::tiers::tier;
 use ha_lab_text::{Lang, count, finish, ppm, say, words};
@@ -68,14 +66,6 @@ pub fn overload(lang: Lang, scenario: &Scenario) -> Option<String> {
         "{name}: the load is {share} of the capacity, even with all machines up.",
         "{name}：即使所有机器都正常，负载也达到容量的 {share}。"
     ))
-}
-
-/// Gives the availability of writes and of reads, each of which needs some of the nodes.
-#[rustfmt::skip]
-pub fn quorums(lang: Lang, nodes: u8, [(w, writes), (r, reads)]: [(u8, Share); 2]) -> String {
-    say!(lang,
-        "Writes need {w} of {nodes} nodes, and are available {} of the time. Reads need {r}: {}.",
-        "写入需要 {nodes} 个节点中的 {w} 个，可用性为 {}；读取需要 {r} 个，可用性为 {}。", percent(writes), percent(reads))
 }
 
 /// Warns that the formulas don't apply to a system that is overloaded without any failure.

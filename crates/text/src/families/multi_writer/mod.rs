@@ -5,7 +5,9 @@ pub(crate) mod labels;
 pub mod stage;
 
 use ha_lab_engine::families::multi_writer::WriterRule;
+use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::message::{self, Answer};
 use ha_lab_systems::ha::multi_writer::{Conflicts, Effect, Message, Note, Timer, Via, values_of};
 use ha_lab_systems::ha::own_value::{Change, OwnRequest};
 
@@ -137,6 +139,21 @@ pub(super) fn figure_note(lang: Lang, note: Note, names: &Names) -> Option<Strin
         Note::ApplierStopped { id, .. } => say!(lang, "stops applying: ID {id} exists", "停止回放：ID {id} 已存在"),
         _ => return None,
     })
+}
+
+/// Returns the label of an `add`, an `insert`, or the answer to a read, in a sequence figure.
+pub(super) fn figure_request(lang: Lang, message: &message::Message, player: &Player, names: &Names) -> Option<String> {
+    let request = message.request()?.own()?;
+    let operation = player.metrics_recorder().operations().iter().find(|it| it.request == request)?;
+    match message {
+        message::Message::Request { .. } if request.change != Change::Set => {
+            Some(crate::data::request(lang, request, names))
+        }
+        message::Message::Response { answer: Answer::Done(_), .. } if request.is_read => {
+            Some(names.result(lang, operation))
+        }
+        _ => None,
+    }
 }
 
 /// Returns the label of a message between nodes in a sequence figure.

@@ -4,7 +4,8 @@ use ha_lab_study::predict::Prediction;
 use ha_lab_text::stage::script::no_formula;
 use ha_lab_theory::blocks::Block;
 use ha_lab_view::calculator::Calculator;
-use ha_lab_view::calculator::blocks::{of_scenario, quorums};
+use ha_lab_view::calculator::blocks::of_scenario;
+use ha_lab_view::families::calculator_note;
 use ha_lab_view::text::series;
 use yew::{Html, html};
 
@@ -64,8 +65,8 @@ impl LabSystem {
                     <p data-testid="no-formula">{ no_formula(lab.lang(), lab.player().scenario()) }</p>
                 } else if self.is_shown(calculator) {
                     <p data-testid="n-is-lab">{ with_note(lab, w.b_is_lab) }</p>
-                    if let Some(quorums) = quorums(lab.player().scenario(), lab.lang()) {
-                        <p data-testid="n-quorums">{ quorums }</p>
+                    if let Some(note) = calculator_note(lab.player().scenario(), lab.lang()) {
+                        <p data-testid="n-quorums">{ note }</p>
                     }
                     if let Some(overload) = series::overload_warning(lab.lang(), lab.player().scenario()) {
                         <p data-testid="n-overload">{ overload }</p>

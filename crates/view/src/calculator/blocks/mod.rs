@@ -28,4 +28,4 @@ pub use editor::{Editor, EditorError};
 pub use example::{Example, example};
 pub use formula::formula;
 pub use layout::{DiagramLayout, Direction, Shape, fit, letters_of};
-pub use system::{of_scenario, quorums};
+pub use system::of_scenario;

@@ -14,18 +14,6 @@ const HOUR_US: f64 = 3.6e9;
 /// A shortage that is rarer than once in a thousand years gets no block.
 const MAX_MTTF_US: f64 = 1_000.0 * YEAR_HOURS * HOUR_US;
 
-/// Returns the availability of writes and of reads, if they need quorums.
-pub fn quorums(scenario: &Scenario, lang: Lang) -> Option<String> {
-    let [writes, reads] = [0, 1_000].map(|read_permille| {
-        let mut scenario = scenario.clone();
-        (scenario.clients.read_permille, scenario.clients.always_probes_writes) = (read_permille, false);
-        Some((shape(&scenario), of_scenario(&scenario, lang).answer().ok()?.availability))
-    });
-    let ((write, writes), (read, reads)) = (writes?, reads?);
-    (scenario.shape().has_conflicts() && write.needed.max(read.needed) > 1)
-        .then(|| series::quorums(lang, write.nodes, [(write.needed, writes), (read.needed, reads)]))
-}
-
 /// Builds the diagram of what a scenario's service depends on. With shards, that is one shard.
 ///
 /// All machines get the failure rates of a study of years. A failover is a block in series: it begins whenever the master fails, and
@@ -116,7 +104,7 @@ fn zone(model: &ZoneModel, names: &Names, lang: Lang) -> Option<Block> {
 
 #[cfg(test)]
 mod tests {
-    use ha_lab_engine::scenario::{parse, preset, presets, read};
+    use ha_lab_engine::scenario::{parse, preset, presets};
 
     use super::*;
 
@@ -133,22 +121,6 @@ mod tests {
         assert_eq!(structure("majority-loss"), [(3, 5), (1, 1)]);
         assert_eq!(structure("worker-crash"), [(1, 1), (1, 2), (1, 1), (2, 3)], "balancer, shard, failover, manager");
         assert_eq!(structure("two-proxies")[0], (1, 2));
-    }
-
-    #[test]
-    fn reads_and_writes_have_the_availability_of_their_quorums() {
-        let scenario = |quorums: &str| read(&format!("database: {{product: leaderless, {quorums}}}")).expect("valid");
-        let up = Rates::DEFAULT.mttf_us / (Rates::DEFAULT.mttf_us + Rates::DEFAULT.mttr_us);
-        let (all, any) = (Share::but(1.0 - up.powi(3)), Share::but((1.0 - up).powi(3)));
-        assert_eq!(
-            quorums(&scenario("w: 3, r: 1"), Lang::En),
-            Some(series::quorums(Lang::En, 3, [(3, all), (1, any)]))
-        );
-        assert_eq!(
-            quorums(&scenario("w: 1, r: 3"), Lang::En),
-            Some(series::quorums(Lang::En, 3, [(1, any), (3, all)]))
-        );
-        assert_eq!(quorums(&Scenario::default(), Lang::En), None);
     }
 
     #[test]

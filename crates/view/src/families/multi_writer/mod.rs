@@ -4,6 +4,7 @@ mod buttons;
 mod cards;
 mod facts;
 pub(super) mod form;
+pub(super) mod quorums;
 
 use ha_lab_engine::causes::Harm;
 use ha_lab_engine::explain::Situation;
@@ -20,6 +21,10 @@ use crate::stage::card::{Card, Tag};
 
 /// How long a card and the caption report what has just happened.
 const RECENT_US: Micros = 8_000_000;
+
+/// The ends of the pointers of the options that the stage offers, the most important first.
+pub(super) const QUICK_SETTINGS: &[&str] =
+    &["/leaderless/w", "/leaderless/r", "/conflicts", "/binlog_format", "/replica_exec_mode", "/multi_master/nodes"];
 
 pub(super) struct Writers;
 
