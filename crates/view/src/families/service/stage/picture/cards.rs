@@ -77,7 +77,10 @@ impl Source<'_> {
         let mut card = self.view.card(machine);
         let Some(node) = self.process(machine).filter(|_| card.health == Health::Up) else { return card };
         if self.is_program_down(machine) {
-            self.add_meter(&mut card, &[Mechanism::VrrpPriority]);
+            // A database's card needs that row for its button.
+            if self.world.config().layout.is_stateless() || !matches!(self.part(machine), Part::Data(_)) {
+                self.add_meter(&mut card, &[Mechanism::VrrpPriority]);
+            }
             let line = self.lang.service_stage().service_down.to_owned();
             return Card { line, tone: Tone::Down, health: Health::Down, ..card };
         }
