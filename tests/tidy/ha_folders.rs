@@ -36,6 +36,8 @@ const ALLOWED: &[(&str, &[&str])] = &[
     // The pods are a service's app servers.
     ("families/service", &["kubernetes", "haproxy"]),
     ("families/kubernetes", &["service"]),
+    // The nodes can be a service's entry points.
+    ("families/multi_writer", &["service"]),
     ("families/paper_raft", &["cluster"]),
     (
         "products/hooks",
