@@ -204,7 +204,7 @@ fn only_the_holder_of_the_virtual_ip_gets_requests_that_name_no_node() {
 
 #[test]
 fn a_database_that_crashes_beside_keepalived_replicates_nothing_until_it_is_restarted() {
-    let events = "2s: write x, 5s: service_crash A, 10s: write x, 20s: restart A";
+    let events = "2s: write x, 5s: kill mysqld on A, 10s: write x, 20s: restart A";
     for product in ["multi-master", "mysql-dual-master"] {
         assert_eq!(behind_keepalived(product, events, 19).copies(), ["1", "2"]);
         assert_eq!(behind_keepalived(product, events, 22).copies(), ["2", "2"]);

@@ -41,6 +41,8 @@ pub(in super::super) struct Daemons {
     members_hold_data: bool,
     /// Whether the nodes may be web servers: those of a pool, or of keepalived alone.
     has_web_nodes: bool,
+    /// Whether keepalived runs on the data nodes, and tracks their database.
+    tracks_database: bool,
 }
 
 impl Daemons {
@@ -56,6 +58,7 @@ impl Daemons {
             ensemble: ensemble_words(scenario),
             members_hold_data: scenario.shape().decider == Decider::Members,
             has_web_nodes: layout.is_pool() || scenario.product.as_deref() == Some("keepalived"),
+            tracks_database: has_keepalived && layout.is_data_an_entry && !layout.is_pool(),
         }
     }
 
@@ -119,7 +122,7 @@ impl Line<'_> {
         };
         let is_balancer = BALANCERS.contains(&&*daemon);
         // keepalived can run beside any database.
-        let is_tracked = daemons.product == Some("keepalived")
+        let is_tracked = (daemons.tracks_database || daemons.product == Some("keepalived"))
             && DATABASES.iter().flat_map(|(words, _)| *words).chain(&ANY_DATABASE).any(|word| *word == daemon);
         let is_any = is_balancer || is_tracked || ANY_DAEMON.contains(&&*daemon);
         if !is_any && self.directory.find("on").is_some() {
