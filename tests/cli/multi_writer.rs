@@ -59,3 +59,11 @@ fn two_rules_first_differ_in_their_lost_writes() {
     let text = prints(&["compare", "overwritten-write", "--set", "database.conflicts=keep_both", "--runs", "2"]);
     assert!(text.contains("first difference at 00:1") && text.contains("loses 0."), "{text}");
 }
+
+#[test]
+fn a_master_that_is_down_is_behind_and_not_in_conflict() {
+    let scenario = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("master-down.yaml");
+    std::fs::write(&scenario, "database: mysql-dual-master\nevents: [10s: kill A]").unwrap();
+    let text = prints(&["run", scenario.to_str().unwrap(), "--why"]);
+    assert!(text.contains("Some writes haven't reached every master yet."), "{text}");
+}

@@ -3,6 +3,9 @@
 use ha_lab_engine::explain::{can_communicate, faults};
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Fault, MachineId, SimTime, Status};
+use ha_lab_systems::ha::Node;
+use ha_lab_systems::ha::ingress::Keepalived;
+use ha_lab_systems::ha::multi_writer::master::{Link, Master};
 use ha_lab_systems::ha::multi_writer::{Conflicts, Effect, Key, Note, Options, Store, store_of, values_of};
 use ha_lab_systems::ha::own_value::{OwnRequest, Sum};
 use ha_lab_systems::measure::{Operation, OperationState};
@@ -56,13 +59,24 @@ fn of_appliers(player: &Player) -> Option<Fact> {
     (!stopped.is_empty()).then_some(Fact::AppliersStopped(stopped))
 }
 
+/// Whether every master runs, and gets the writes of all others.
+fn is_replicating(player: &Player) -> bool {
+    let nodes = &player.run().layout().data;
+    nodes.iter().map(|node| player.world().machine(*node)).all(|machine| {
+        let process = machine.process().filter(|_| machine.status() == Status::Up);
+        let master =
+            process.filter(|it| it.keepalived().is_none_or(Keepalived::is_program_up)).and_then(Node::get::<Master>);
+        master.is_some_and(|master| nodes.iter().all(|from| master.link(*from) == Link::Up))
+    })
+}
+
 /// Returns how the copies differ, and why.
 pub(super) fn of_difference(player: &Player) -> Vec<Fact> {
     let reason = match (of_appliers(player), of_system(player)) {
         (Some(stopped), _) => stopped,
         (_, Some(split @ Fact::Split(_))) => split,
         (_, Some(Fact::Quorums(_))) => Fact::Unrepaired,
-        _ if options(player).conflicts() == Conflicts::ApplyOnArrival => Fact::OrderOfArrival,
+        _ if options(player).conflicts() == Conflicts::ApplyOnArrival && is_replicating(player) => Fact::OrderOfArrival,
         _ => Fact::OnTheWay,
     };
     match of_copies(player) {
