@@ -140,8 +140,12 @@ mod later {
         /// Makes a member's disk share memory with the others, and its process with its disk.
         pub(crate) fn share_member_log(disk: &mut MemberDisk, process: Option<&mut Node>, others: &[MemberDisk]) =
             |disk, process, others| {
-                others.iter().for_each(|other| disk.share(other));
-                process.into_iter().for_each(|process| process.share(disk));
+                for other in others {
+                    disk.share(other);
+                }
+                if let Some(process) = process {
+                    process.share(disk);
+                }
             };
     }
 }

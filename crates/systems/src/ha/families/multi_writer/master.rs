@@ -292,7 +292,7 @@ impl Program for Master {
                 self.closed(peer, reason, out);
             }
             Input::Command(Command::Skip) if has_data && !self.replica.is_down => {
-                self.replica.persist(Update::Skip, Then::Nothing, out)
+                self.replica.persist(Update::Skip, Then::Nothing, out);
             }
             _ => {}
         }
