@@ -191,6 +191,14 @@ fn each_system_serves_in_zones_and_behind_each_kind_of_front() {
     }
 }
 
+#[test]
+fn mysql_reconnects_to_a_machine_that_has_crashed_only_after_its_timeout() {
+    for fault in ["kill", "power_loss"] {
+        let yaml = format!("database: mysql-dual-master\nevents: [10s: {fault} A, 30s: restart A, 40s: write x on A]");
+        assert_eq!([65, 75].map(|seconds| play(&yaml, seconds).copies()), [["1", "0"], ["1", "1"]], "{fault}");
+    }
+}
+
 fn behind_keepalived(product: &str, events: &str, seconds: u64) -> Outcome {
     play(&format!("database: {product}\nkeepalived: on\nevents: [{events}]"), seconds)
 }

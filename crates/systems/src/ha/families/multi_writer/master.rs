@@ -52,6 +52,10 @@ struct Peer {
     received: Pos,
     /// The last of this master's records that it was sent, while it is subscribed.
     sent: Option<u32>,
+    /// Whether it has subscribed to this process.
+    has_subscribed: bool,
+    /// Whether the connection has timed out since its last records arrived.
+    has_timed_out: bool,
     /// Whether it has lost its disk too.
     is_empty: bool,
 }
@@ -96,7 +100,7 @@ impl Master {
     fn start(&mut self, out: &mut Outbox<Ha>) {
         for peer in self.replica.peers() {
             self.resume_from_disk(peer);
-            self.subscribe(peer, out);
+            self.subscribe(peer, false, out);
             self.set_link(peer, Link::Up, self.timing.silence_us, out);
         }
     }
@@ -106,8 +110,8 @@ impl Master {
         self.peers[peer.index()].received = store.map_or_default(|store| store.sources[peer.index()].received);
     }
 
-    fn subscribe(&self, to: MachineId, out: &mut Outbox<Ha>) {
-        out.stream(to, Message::Subscribe { after: self.peers[to.index()].received }.into());
+    fn subscribe(&self, to: MachineId, resumes: bool, out: &mut Outbox<Ha>) {
+        out.stream(to, Message::Subscribe { after: self.peers[to.index()].received, resumes }.into());
     }
 
     fn set_link(&mut self, from: MachineId, link: Link, for_us: Micros, out: &mut Outbox<Ha>) {
@@ -121,7 +125,7 @@ impl Master {
 
     fn connect(&mut self, to: MachineId, failed: u32, out: &mut Outbox<Ha>) {
         self.set_link(to, Link::Connecting(failed), self.timing.attempt_us, out);
-        self.subscribe(to, out);
+        self.subscribe(to, false, out);
     }
 
     fn attempt_failed(&mut self, to: MachineId, failed: u32, has_timed_out: bool, out: &mut Outbox<Ha>) {
@@ -147,15 +151,20 @@ impl Master {
     }
 
     fn closed(&mut self, peer: MachineId, reason: CloseReason, out: &mut Outbox<Ha>) {
-        self.peers[peer.index()].sent = None;
+        let Peer { sent, has_timed_out, .. } = &mut self.peers[peer.index()];
+        *sent = None;
+        *has_timed_out |= reason == CloseReason::TimedOut;
+        let was_silent = *has_timed_out;
         match (self.link(peer), reason) {
             (Link::Pausing(_) | Link::Abandoned, _) => {}
             (Link::Connecting(failed), CloseReason::Refused) => {
                 self.attempt_failed(peer, failed.saturating_add(1), false, out);
             }
+            // A real link wouldn't notice that a silent machine has booted.
+            (Link::Up, CloseReason::Refused) if was_silent => {}
             (Link::Up, CloseReason::Refused) => self.connect(peer, 0, out),
             // Both directions share one connection here, so its end says nothing about this link until the timer does.
-            _ => self.subscribe(peer, out),
+            (link, _) => self.subscribe(peer, link == Link::Up, out),
         }
     }
 
@@ -187,11 +196,12 @@ impl Master {
             return;
         }
         self.set_link(from, Link::Up, self.timing.silence_us, out);
-        let received = &mut self.peers[from.index()].received;
+        let Peer { received, has_timed_out, .. } = &mut self.peers[from.index()];
+        *has_timed_out = false;
         let position = if received.epoch == after.epoch { received.index } else { 0 };
         match records.last() {
             // The disk has refused some records. Asking only once for each heartbeat keeps a full disk from causing a storm.
-            None if after.index > position => self.subscribe(from, out),
+            None if after.index > position => self.subscribe(from, false, out),
             Some(last) if (after.index..last.index).contains(&position) => {
                 *received = Pos { epoch: after.epoch, index: last.index };
                 self.replica.persist(Update::Receive { from, after, records }, Then::Received(from), out);
@@ -213,7 +223,9 @@ impl Master {
 
     fn message(&mut self, from: MachineId, message: Message, out: &mut Outbox<Ha>) {
         match message {
-            Message::Subscribe { after } => {
+            // After a machine has crashed, a real link from it stays silent until its timeout.
+            Message::Subscribe { after, resumes } if !resumes || self.peers[from.index()].has_subscribed => {
+                self.peers[from.index()].has_subscribed = true;
                 let is_this_log = after.epoch == self.replica.disk;
                 self.peers[from.index()].sent = Some(if is_this_log { after.index } else { 0 });
                 self.send_log(from, out);

@@ -24,8 +24,9 @@ pub struct Round {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[expect(missing_docs, reason = "each variant describes its fields")]
 pub enum Message {
-    /// Asks a master for its log after this position, whose epoch is the master's disk.
-    Subscribe { after: Pos },
+    /// Asks a master for its log after this position, whose epoch is the master's disk. If it `resumes` a link that seems up,
+    /// only the process that had that link answers.
+    Subscribe { after: Pos, resumes: bool },
     /// The answer of a machine whose master has crashed, while its keepalived runs.
     Refused,
     /// The records after a position in the sender's log. Without any, it is a heartbeat.
