@@ -21,6 +21,8 @@ use crate::widgets::styles::class_list;
 const MAX_SPANS: usize = 200;
 /// The width that the label of a rate usually needs.
 const RATE_LABEL_WIDTH: f64 = 150.0;
+/// The padding and the margin of a label of the axis, together.
+const AXIS_MARGIN: f64 = 9.0;
 
 /// Renders the menu and the key of the chart, and the clock.
 pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
@@ -106,6 +108,9 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, axis: Axis) -> Ht
     let has_rates = kind == ChartKind::Requests && has_rates(lab);
     let labels = if has_rates { rates::labels(lab.player(), lab.lang()) } else { Vec::new() };
     let [top, bottom] = if labels.is_empty() { chart.axis_labels(lab.lang()) } else { [None, None] };
+    // The rates, or else the top of the axis, are at the right end.
+    let top_width = top.as_ref().map_or(0.0, |top| figure::width(top, TextStyle::plain(11.0, "")) + AXIS_MARGIN);
+    let room = if labels.is_empty() { axis.width - top_width } else { axis.width * scale.share(now) };
     html! {
         <div class={class_list(&[("track", true), ("tall", has_rates)])}>
             <i class={if kind == ChartKind::Requests { "served" } else { "measure" }}
@@ -123,7 +128,7 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, axis: Axis) -> Ht
             { for incidents }
             { for splits }
             if now < explored { <i class="after" style={span(now, None)}></i> }
-            { brackets::view(lab, axis, if labels.is_empty() { axis.width } else { axis.width * scale.share(now) }) }
+            { brackets::view(lab, axis, room) }
             if !labels.is_empty() { { rate_labels(labels, chart, axis) } }
             if let Some(top) = top { <span class="axis"><span>{ top }</span></span> }
             if let Some(bottom) = bottom { <span class="axis low"><span>{ bottom }</span></span> }
