@@ -94,11 +94,11 @@ fn all_files_are_checked_and_the_worst_sets_the_exit_status() {
 }
 
 #[test]
-fn a_lesson_of_version_1_opens_whole_and_is_written_in_version_1() {
+fn a_lesson_of_version_1_opens_whole_and_is_written_in_the_latest() {
     let released = include_str!("../data/lesson-1.json");
     let lesson = Lesson::parse(released).unwrap();
     let [before, after] = [released, &lesson.to_json()].map(|json| serde_json::from_str::<Value>(json).unwrap());
-    assert_eq!((&after["lesson"], &after["title"]), (&1.into(), &before["title"]));
+    assert_eq!((&after["lesson"], &after["title"]), (&9.into(), &before["title"]));
     assert_eq!(Lesson::parse(&after.to_string()), Ok(lesson));
     assert!(!prints(&["check", &file("lesson-1.json", released)]).contains("FAILS"));
 }
@@ -194,7 +194,7 @@ fn a_log_block_may_quote_the_current_or_the_released_wording() {
 fn a_lessons_link_is_checked_and_turned_back_into_a_file() {
     let path = file("linked-lesson.json", example());
     let link = prints(&["link", &path, "--page", "https://example.org/lab/"]);
-    assert!(link.starts_with("https://example.org/lab/#lesson=1."), "{link}");
+    assert!(link.starts_with("https://example.org/lab/#lesson=3."), "{link}");
     assert!(prints(&["check", link.trim()]).contains("the link is a valid lesson: “Who may write?”, 4 steps."));
     let students = prints(&["link", link.trim(), "--json"]);
     assert!(students.contains("It decides alone") && !students.contains("Ten minutes"), "{students}");
@@ -209,6 +209,15 @@ fn a_lessons_link_is_checked_and_turned_back_into_a_file() {
 fn a_link_of_the_first_encoding_opens() {
     let lesson = Lesson::from_link(include_str!("../data/lesson-link-1.txt")).unwrap();
     assert_eq!((&*lesson.title.en, lesson.steps.len(), lesson.without_answers), ("Who may write?", 5, true));
+    assert!(lesson.to_link().len() <= include_str!("../data/lesson-link-1.txt").trim().len());
+}
+
+#[test]
+fn a_link_of_the_second_encoding_opens_and_does_not_grow() {
+    let link = include_str!("../data/lesson-link-2.txt").trim();
+    let lesson = Lesson::from_link(link).unwrap();
+    assert_eq!(lesson.steps[1].snapshot.session.scenario, ha_lab_engine::scenario::Scenario::default());
+    assert!(link.starts_with("#lesson=2.") && lesson.to_link().len() <= link.len());
 }
 
 #[test]
@@ -277,11 +286,11 @@ const VERSION_8: &str = include_str!("../data/lesson-8.json");
 const VERSION_9: &str = include_str!("../data/lesson-9.json");
 
 #[test]
-fn lessons_of_versions_5_to_9_pass_and_keep_their_version_when_saved() {
+fn lessons_of_versions_5_to_9_pass_and_are_saved_whole_in_the_latest() {
     for (version, text) in [(5, VERSION_5), (6, VERSION_6), (7, VERSION_7), (8, VERSION_8), (9, VERSION_9)] {
         assert!(!prints(&["check", &file(&format!("lesson-{version}.json"), text)]).contains("FAILS"));
         let lesson = ha_lab_engine::lesson::Lesson::parse(text).unwrap();
-        assert!(lesson.to_json().contains(&format!("\"lesson\": {version}")));
+        assert!(lesson.to_json().contains(r#""lesson": 9"#));
         // A lesson ignores its scenario's `view.hide`.
         assert_eq!(lesson.steps[0].drawing.is_whole(), version != 6);
         assert_eq!(ha_lab_engine::lesson::Lesson::parse(&lesson.to_json()), Ok(lesson));

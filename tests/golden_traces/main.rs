@@ -38,10 +38,6 @@ fn render(preset: &Preset) -> String {
     run.run_until(SimTime::from_us(until_us), &mut transcript);
     transcript.flush();
     let mut text = format!("# {}\n# {}\n#\n", preset.name, scenario.title.en);
-    let _ = writeln!(text, "# system: {}", json(&scenario.system));
-    if !run.layout().is_pool() {
-        let _ = writeln!(text, "# router: {}", json(&scenario.router));
-    }
     for scheduled in &scenario.faults.scheduled {
         let (from, to) = scheduled.span_us();
         let _ = writeln!(text, "# at {from}..{to} µs: {}", json(&scheduled.action));

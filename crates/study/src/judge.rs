@@ -25,7 +25,7 @@
 use ha_lab_engine::lesson::{Assertion, Challenge, Condition, ObservedValue, Step, Verdict};
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::timings::set;
-use ha_lab_engine::scenario::{Problems, Scenario, add_omitted_options, parse, to_text, to_value};
+use ha_lab_engine::scenario::{Problems, Scenario, parse, to_text, to_value};
 use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::limits::Limit;
@@ -178,9 +178,7 @@ impl Submission {
 /// Fails if the step has no challenge, or the two scenarios are incompatible.
 pub fn graded_scenario(step: &Step, solution: &Scenario) -> Result<Scenario, InvalidSolution> {
     let challenge = step.challenge.as_ref().ok_or(InvalidSolution::NoChallenge)?;
-    let (mut document, mut edited) = (to_value(&step.snapshot.session.scenario), to_value(solution));
-    // A free option may be switched off, such as a circuit breaker.
-    add_omitted_options(&mut edited);
+    let (mut document, edited) = (to_value(&step.snapshot.session.scenario), to_value(solution));
     let unknown = step.unknown_settings();
     for path in challenge.free.iter().filter(|path| !unknown.contains(&path.as_str())) {
         let value = edited.pointer(&format!("/{}", path.replace('.', "/")));

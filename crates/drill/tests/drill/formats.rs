@@ -2,6 +2,10 @@
 
 use ha_lab_drill::{Address, Diagnosis, Drill, GENERATOR, HandIn, Kind, LEVELS, Ticket, verify};
 use ha_lab_engine::lesson::Student;
+use ha_lab_engine::player::Session;
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::snapshot::{Snapshot, ViewState};
+use ha_lab_sim::SimTime;
 use ha_lab_test_support::is_updating;
 
 use crate::with_orders;
@@ -18,6 +22,13 @@ fn hand_in() -> HandIn {
     HandIn::new(Student::new("Ada Lovelace", "2021007"), &shift.finish(Some("deep-checks")))
 }
 
+/// Returns a text of the scenario that a new option doesn't change.
+fn as_in_a_link(scenario: &Scenario) -> String {
+    let (actions, undone, now) = (Vec::new(), Vec::new(), SimTime::ZERO);
+    let session = Session { seed: scenario.seed, scenario: scenario.clone(), actions, undone, now };
+    Snapshot { session, hash: None, shown: ViewState::default() }.to_text()
+}
+
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn a_number_gives_the_same_drill_as_long_as_the_generator_has_this_version() {
@@ -25,13 +36,13 @@ fn a_number_gives_the_same_drill_as_long_as_the_generator_has_this_version() {
     for (level, number) in LEVELS.into_iter().flat_map(|level| (1..=40).map(move |number| (level, number))) {
         let drill = Drill::generate(&Ticket::new(number, level)).unwrap();
         let scenarios = drill.preventions.iter().map(|(_, scenario)| scenario).chain([&drill.scenario]);
-        let scenarios: String = scenarios.map(ha_lab_engine::scenario::Scenario::to_json).collect();
+        let scenarios: String = scenarios.map(as_in_a_link).collect();
         let facts = format!("{} {:?} {:?} {scenarios}", drill.cause.id, drill.places, drill.response);
         hash = facts.bytes().fold(hash, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()));
     }
     assert_eq!(
         (GENERATOR, hash),
-        (1, 16_969_788_510_548_005_879),
+        (1, 6_577_561_365_633_365_399),
         "raise GENERATOR if the drills have changed, and update the hash"
     );
 }
@@ -43,12 +54,12 @@ fn a_number_gives_the_same_drill_in_generator_2() {
     for (level, number) in LEVELS.into_iter().flat_map(|level| (1..=28).map(move |number| (level, number))) {
         let drill = Drill::generate(&Ticket::newest(number, level)).unwrap();
         let scenarios = drill.preventions.iter().map(|(_, scenario)| scenario).chain([&drill.scenario]);
-        let scenarios: String = scenarios.map(ha_lab_engine::scenario::Scenario::to_json).collect();
+        let scenarios: String = scenarios.map(as_in_a_link).collect();
         let response: Vec<String> = drill.response.iter().map(ToString::to_string).collect();
         let facts = format!("{} {:?} {response:?} {scenarios}", drill.cause.id, drill.places);
         hash = facts.bytes().fold(hash, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()));
     }
-    assert_eq!(hash, 9_770_922_015_636_580_605, "a changed drill needs a new generator");
+    assert_eq!(hash, 11_350_580_693_211_337_503, "a changed drill needs a new generator");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Challenges, in which the reader changes a system until it meets a goal for every tested seed.
 
 use super::{Assertion, SolvingSettings, Step, Variant};
-use crate::scenario::{Text, add_omitted_options, to_value};
+use crate::scenario::{Text, to_value};
 
 /// A challenge: the step's system misses a goal, and the reader has to fix it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,8 +26,7 @@ impl Step {
     /// Returns the entries of the challenge's `free` that its scenario doesn't have.
     pub fn unknown_settings(&self) -> Vec<&str> {
         let Some(challenge) = &self.challenge else { return Vec::new() };
-        let mut document = to_value(&self.snapshot.session.scenario);
-        add_omitted_options(&mut document);
+        let document = to_value(&self.snapshot.session.scenario);
         let is_unknown = |path: &&str| document.pointer(&format!("/{}", path.replace('.', "/"))).is_none();
         challenge.free.iter().map(String::as_str).filter(is_unknown).collect()
     }

@@ -1,5 +1,6 @@
 //! The versions of a lesson that a teacher hands out. What a version leaves out is removed from its data.
 
+use super::write::Document;
 use super::{Lesson, Question, SolvingSettings, Step};
 use crate::scenario::Text;
 
@@ -35,7 +36,6 @@ impl Lesson {
         }
         if edition == Edition::WithoutAnswers {
             lesson.steps.iter_mut().for_each(remove_answers);
-            // Without choices the flag isn't needed, and earlier releases can open the lesson.
             lesson.without_answers = lesson.steps.iter().flat_map(|step| &step.question).any(Question::is_open)
                 || lesson.steps.iter().any(|step| step.turn.is_some() || step.task.is_some());
         }
@@ -49,11 +49,11 @@ impl Lesson {
         self.edition(Edition::WithoutAnswers).hash()
     }
 
-    /// Returns the 64-bit FNV-1a hash of its JSON.
+    /// Returns a hash of all that it has. Neither a new version of the format nor a new option of scenarios changes it.
     pub fn hash(&self) -> u64 {
-        self.to_json()
-            .bytes()
-            .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
+        let mut document = Document::of(self);
+        document.lesson = 0;
+        document.hash()
     }
 }
 
@@ -121,6 +121,6 @@ mod tests {
         let json = Lesson::parse(LESSON).unwrap().edition(Edition::WithoutAnswers).to_json();
         let path = |json: String| Lesson::parse(&json).unwrap_err().0[0].path.clone();
         assert_eq!(path(json.replace(r#""answers": false,"#, "")), "steps[0].question.choices");
-        assert_eq!(path(json.replace(r#""lesson": 3"#, r#""lesson": 2"#)), "answers");
+        assert_eq!(path(json.replace(r#""lesson": 9"#, r#""lesson": 2"#)), "answers");
     }
 }

@@ -13,12 +13,13 @@ use crate::scenario::{Actual, Advice, Expected, Mismatch, Problems};
 
 /// The start of a URL fragment that holds a lesson.
 pub const LINK_PREFIX: &str = "#lesson=";
-/// The highest number of an encoding, which precedes the data. The JSON inside has its own version.
-const ENCODING: u64 = 2;
-/// The texts that encoding 2 replaces with a control character, which JSON never has unescaped. Links depend on them.
+/// The number of the encoding, which precedes the data. The JSON inside has its own version.
+const ENCODING: u64 = 3;
+/// The texts that are replaced with a control character, which JSON never has unescaped. Links depend on them. Encoding 2 has
+/// the first two, and encoding 1 none.
 ///
-/// They describe the scenario of a first visit. It has no name to refer to, and they would take half of a QR code.
-const ABBREVIATIONS: [(&str, &str); 2] = [
+/// The first two describe the scenario of a first visit. It has no name to refer to, and they would take half of a QR code.
+const ABBREVIATIONS: [(&str, &str); 7] = [
     (
         "\u{1}",
         "A master with two standbys serves clients through a proxy. Kill the master and watch the failover: its \
@@ -29,6 +30,11 @@ const ABBREVIATIONS: [(&str, &str); 2] = [
         "一主两备通过代理为客户端服务。让主节点宕机，观察故障转移：心跳停止后，一个备节点超时并赢得多数票，\
          代理再把请求转给新主节点。",
     ),
+    ("\u{3}", r#""auto_panels":true"#),
+    ("\u{4}", r#""literal_marks":true"#),
+    ("\u{5}", r#""lesson":"#),
+    ("\u{6}", r#""steps":[{"#),
+    ("\u{7}", r#""scenario":"#),
 ];
 /// The highest compression level.
 const COMPRESSION_LEVEL: u8 = 10;
@@ -68,9 +74,8 @@ impl Lesson {
     pub fn to_link(&self) -> String {
         let json = self.to_json();
         let compact = serde_json::from_str::<Value>(&json).map_or(json, |document| document.to_string());
-        let short = ABBREVIATIONS.iter().fold(compact.clone(), |json, (sign, text)| json.replace(text, sign));
-        // Earlier releases read only encoding 1.
-        pack(if short == compact { 1 } else { 2 }, short.as_bytes())
+        let short = ABBREVIATIONS.iter().fold(compact, |json, (sign, text)| json.replace(text, sign));
+        pack(short.as_bytes())
     }
 
     /// Reads the lesson from a URL or its fragment, which may have text around it.
@@ -81,11 +86,11 @@ impl Lesson {
     pub fn from_link(link: &str) -> Result<Self, LinkError> {
         let parts = link.split_once(LINK_PREFIX).and_then(|(_, rest)| rest.split_once('.'));
         let (encoding, rest) = parts.ok_or(LinkError::Incomplete)?;
-        let is_abbreviated = match encoding.parse() {
-            Ok(known @ 1..=ENCODING) => known > 1,
+        match encoding.parse() {
+            Ok(1..=ENCODING) => {}
             Ok(newer) if newer > ENCODING => return Err(LinkError::Newer(newer)),
             _ => return Err(LinkError::Incomplete),
-        };
+        }
         let is_base64 = |sign: char| sign.is_ascii_alphanumeric() || matches!(sign, '-' | '_');
         let data = rest.split(|sign| !is_base64(sign)).next().unwrap_or_default();
         if data.len() > limits::DOCUMENT_BYTES {
@@ -96,7 +101,7 @@ impl Lesson {
             if error.status == TINFLStatus::HasMoreOutput { LinkError::TooLarge } else { LinkError::Incomplete }
         })?;
         let mut json = String::from_utf8(json).map_err(|_| LinkError::Incomplete)?;
-        for (sign, text) in ABBREVIATIONS.iter().filter(|_| is_abbreviated) {
+        for (sign, text) in ABBREVIATIONS {
             if json.len() + json.matches(sign).count() * (text.len() - sign.len()) > limits::DOCUMENT_BYTES {
                 return Err(LinkError::TooLarge);
             }
@@ -115,8 +120,8 @@ impl Lesson {
     }
 }
 
-fn pack(encoding: u64, json: &[u8]) -> String {
-    format!("{LINK_PREFIX}{encoding}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec_zlib(json, COMPRESSION_LEVEL)))
+fn pack(json: &[u8]) -> String {
+    format!("{LINK_PREFIX}{ENCODING}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec_zlib(json, COMPRESSION_LEVEL)))
 }
 
 #[cfg(test)]
@@ -162,15 +167,14 @@ mod tests {
         plain.steps[0].snapshot.session.scenario.story = crate::scenario::Text::default();
         assert_eq!(Lesson::from_link(&described.to_link()).as_ref(), Ok(&described));
         assert!(described.to_link().len() < plain.to_link().len() + 20);
-        assert!(plain.to_link().starts_with("#lesson=1."), "earlier releases open every other link");
     }
 
     #[test]
     fn other_errors_name_their_cause() {
-        assert_eq!(Lesson::from_link("#lesson=3.abc"), Err(LinkError::Newer(3)));
-        assert_eq!(Lesson::from_link(&pack(2, &vec![1; limits::DOCUMENT_BYTES / 100])), Err(LinkError::TooLarge));
-        assert_eq!(Lesson::from_link(&pack(1, &vec![b' '; limits::DOCUMENT_BYTES + 1])), Err(LinkError::TooLarge));
-        let Err(LinkError::Invalid(problems)) = Lesson::from_link(&pack(1, br#"{"lesson": 1}"#)) else {
+        assert_eq!(Lesson::from_link("#lesson=4.abc"), Err(LinkError::Newer(4)));
+        assert_eq!(Lesson::from_link(&pack(&vec![1; limits::DOCUMENT_BYTES / 100])), Err(LinkError::TooLarge));
+        assert_eq!(Lesson::from_link(&pack(&vec![b' '; limits::DOCUMENT_BYTES + 1])), Err(LinkError::TooLarge));
+        let Err(LinkError::Invalid(problems)) = Lesson::from_link(&pack(br#"{"lesson": 1}"#)) else {
             panic!("it has no steps")
         };
         assert_eq!(problems.0[0].path, "steps");

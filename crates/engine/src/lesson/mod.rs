@@ -33,6 +33,7 @@ mod built_in;
 mod calculator;
 mod challenge;
 mod curve;
+mod earlier_hashes;
 mod edition;
 mod figure;
 mod forecast;
@@ -83,7 +84,7 @@ pub use warning::ScenarioWarnings;
 use crate::scenario::{Drawing, Problems, Scenario, Target, Text};
 use crate::snapshot::{Snapshot, ViewState};
 
-/// The highest format version that can be read. A lesson is written in the lowest version that can hold it.
+/// The format version that is written. All earlier ones can be read.
 pub const VERSION: u64 = 9;
 
 /// A lesson.
@@ -236,7 +237,7 @@ impl Lesson {
 
     /// Returns the lesson as readable JSON that round-trips through [`Lesson::parse`].
     pub fn to_json(&self) -> String {
-        write::lesson(self)
+        write::Document::of(self).to_json()
     }
 
     /// Whether a text may have italics, a formula or a code fence.

@@ -147,7 +147,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_step_shows_the_stage_alone_from_version_9_and_an_older_one_keeps_its_panels_in_any_version() {
+    fn a_step_shows_the_stage_alone_from_version_9_and_an_older_one_keeps_its_panels_when_saved() {
         let lesson = |version: u8| {
             let challenge = r#"{"challenge": {"goal": {"outages": 0}, "free": []}}"#;
             let steps = format!(r#"{{"moment": {{"scenario": "crash"}}}}, {{"show": ["log"]}}, {challenge}"#);
@@ -157,7 +157,6 @@ mod tests {
         let (mut old, new) = (lesson(8), lesson(9));
         assert_eq!(panels(&new.steps), [vec![], vec![Panel::Log], vec![Panel::Status, Panel::Timeline]]);
         assert_eq!(old.steps[0].panels(), [Panel::Status, Panel::Timeline, Panel::Outage]);
-        assert!(old.to_json().contains(r#""lesson": 2"#));
         old.steps.extend(new.steps);
         assert_eq!(crate::lesson::Lesson::parse(&old.to_json()), Ok(old));
     }

@@ -5,8 +5,7 @@ use serde_json::{Map, Value};
 
 use super::{Challenge, Step};
 use crate::scenario::{
-    Actual, Advice, Expected, Mismatch, Problems, Scenario, SetError, add_omitted_options, field_path_in, parse,
-    set_key, to_text, to_value,
+    Actual, Advice, Expected, Mismatch, Problems, Scenario, SetError, field_path_in, parse, set_key, to_text, to_value,
 };
 
 /// New values for settings, each named as in a challenge's `free`.
@@ -16,11 +15,7 @@ pub struct SolvingSettings(pub(super) Map<String, Value>);
 impl SolvingSettings {
     /// Returns the free settings in which a solution differs from the step's scenario.
     pub fn of(step: &Step, solution: &Scenario) -> Self {
-        let [start, solution] = [&step.snapshot.session.scenario, solution].map(|scenario| {
-            let mut document = to_value(scenario);
-            add_omitted_options(&mut document);
-            document
-        });
+        let [start, solution] = [&step.snapshot.session.scenario, solution].map(to_value);
         let mut settings = Self::default();
         for path in step.challenge.iter().flat_map(|challenge| &challenge.free) {
             let pointer = format!("/{}", path.replace('.', "/"));

@@ -275,14 +275,14 @@ fn version_2(steps: &str) -> Result<Lesson, Problems> {
 }
 
 #[test]
-fn declarations_round_trip_in_version_2() {
+fn the_declarations_of_version_2_round_trip() {
     let lesson = version_2(&format!(r#"{DECLARATIONS}, {{"show": []}}, {{}}"#)).unwrap();
     assert_eq!(lesson.steps[0].select, Some(Target::Node(1)));
     let panels: Vec<_> = lesson.steps.iter().map(Step::panels).collect();
     let default = vec![Panel::Status, Panel::Timeline, Panel::Outage];
     assert_eq!(panels, [vec![Panel::Node, Panel::Calculator], vec![], default]);
     let written = lesson.to_json();
-    assert!(written.contains(r#""lesson": 2"#) && written.contains(r#""select": "B""#), "{written}");
+    assert!(written.contains(r#""lesson": 9"#) && written.contains(r#""select": "B""#), "{written}");
     assert_eq!(Lesson::parse(&written), Ok(lesson));
 }
 
@@ -368,11 +368,10 @@ fn actions_between_two_snapshots_are_replayed() {
 }
 
 #[test]
-fn a_lesson_with_a_value_or_a_name_is_saved_in_version_8() {
-    for (yaml, version) in [("events: [1s: write x]", 1), ("events: [1s: write x = 3]", 8), ("words: {x: name}", 8)] {
+fn an_old_lesson_keeps_a_value_or_a_name_when_saved() {
+    for yaml in ["events: [1s: write x]", "events: [1s: write x = 3]", "words: {x: name}"] {
         let document = serde_json::json!({"lesson": 4, "steps": [{"moment": {"scenario": yaml, "at": "2s"}}]});
         let lesson = Lesson::parse(&document.to_string()).unwrap();
-        assert!(lesson.to_json().contains(&format!("\"lesson\": {version},")), "{yaml}");
         assert_eq!(Lesson::parse(&lesson.to_json()).unwrap(), lesson);
     }
 }

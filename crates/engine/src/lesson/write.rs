@@ -8,43 +8,43 @@ use serde_json::{Map, Value, json};
 use super::assertion::{Assertion, Condition, Master, Metric, MetricUnit, master_field};
 use super::{
     Challenge, Importance, Lesson, LessonTask, MarkedEvent, Question, Step, StepFigure, Subject, Turn, TurnOption,
-    Variant, limits,
+    VERSION, Variant, limits,
 };
 use crate::scenario::{
-    Action, Cards, Scenario, StagePart, Target, Term, Text, parse, presets, time_text, to_text, to_value,
+    Cards, Scenario, StagePart, Target, Text, parse, presets, time_text, to_text, to_value, without_defaults,
 };
 use crate::snapshot::{Snapshot, ViewState};
 
 /// A lesson with its fields in reading order.
 #[derive(Serialize)]
-struct Document<'a> {
-    lesson: u64,
+pub(super) struct Document<'a> {
+    pub lesson: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     answers: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    literal_marks: Option<bool>,
+    pub literal_marks: Option<bool>,
     #[serde(skip_serializing_if = "is_empty")]
     title: &'a Text,
     #[serde(skip_serializing_if = "is_empty")]
     notes: &'a Text,
-    steps: Vec<StepEntry<'a>>,
+    pub steps: Vec<StepEntry<'a>>,
     #[serde(skip_serializing_if = "Map::is_empty")]
     pictures: Map<String, Value>,
 }
 
 #[derive(Serialize)]
-struct StepEntry<'a> {
+pub(super) struct StepEntry<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     stage: Option<bool>,
     #[serde(skip_serializing_if = "Value::is_null")]
     #[serde(rename = "moment")]
-    snapshot: Value,
+    pub snapshot: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
-    beside: Value,
+    pub beside: Value,
     #[serde(skip_serializing_if = "Option::is_none")]
     show: Option<Vec<&'static str>>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    auto_panels: Option<bool>,
+    pub auto_panels: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     select: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -74,7 +74,7 @@ struct StepEntry<'a> {
     #[serde(skip_serializing_if = "Value::is_null")]
     challenge: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
-    turn: Value,
+    pub turn: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
     task: Value,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -107,88 +107,34 @@ fn is_empty(text: &&Text) -> bool {
     text.en.is_empty() && text.zh.is_empty()
 }
 
-pub(super) fn lesson(lesson: &Lesson) -> String {
-    let previous =
-        |index: usize| lesson.steps[..index].iter().rfind(|step| !step.is_text_only).map(|step| &step.snapshot);
-    let version = version(lesson);
-    let steps = lesson.steps.iter().enumerate().map(|(index, step)| entry(step, previous(index), version)).collect();
-    let mut text = to_text(&Document {
-        lesson: version,
-        answers: lesson.without_answers.then_some(false),
-        literal_marks: (version >= 9 && lesson.has_literal_marks).then_some(true),
-        title: &lesson.title,
-        notes: &lesson.notes,
-        steps,
-        pictures: sort::into_tree(lesson.pictures.iter().map(|(name, url)| (name.to_owned(), Value::from(url)))),
-    });
-    text.push('\n');
-    text
-}
-
-/// Returns the lowest version that can hold a lesson.
-fn version(lesson: &Lesson) -> u64 {
-    if !lesson.pictures.is_empty() || lesson.steps.iter().any(needs_version_9) {
-        return 9;
+impl<'a> Document<'a> {
+    pub fn of(lesson: &'a Lesson) -> Self {
+        let previous =
+            |index: usize| lesson.steps[..index].iter().rfind(|step| !step.is_text_only).map(|step| &step.snapshot);
+        Self {
+            lesson: VERSION,
+            answers: lesson.without_answers.then_some(false),
+            literal_marks: lesson.has_literal_marks.then_some(true),
+            title: &lesson.title,
+            notes: &lesson.notes,
+            steps: lesson.steps.iter().enumerate().map(|(index, step)| entry(step, previous(index))).collect(),
+            pictures: sort::into_tree(lesson.pictures.iter().map(|(name, url)| (name.to_owned(), Value::from(url)))),
+        }
     }
-    let version = if lesson.steps.iter().any(needs_version_2) { 2 } else { 1 };
-    let version = if lesson.without_answers { 3 } else { version };
-    let version = if lesson.steps.iter().any(needs_version_4) { 4 } else { version };
-    let has_markup = !lesson.has_literal_marks && lesson.has_marks();
-    let version = if has_markup || lesson.steps.iter().any(|step| step.task.is_some()) { 5 } else { version };
-    let version = if lesson.steps.iter().any(needs_version_6) { 6 } else { version };
-    let version = if lesson.steps.iter().any(|step| step.sequence().is_some()) { 7 } else { version };
-    // In version 8, an older lesson's literal signs would become markup. Every version is read with such values.
-    let version = if !lesson.has_literal_marks && lesson.steps.iter().any(needs_version_8) { 8 } else { version };
-    if lesson.steps.iter().any(has_fields_of_version_8) { 8 } else { version }
+
+    pub fn to_json(&self) -> String {
+        to_text(self) + "\n"
+    }
+
+    /// Returns the 64-bit FNV-1a hash of its JSON.
+    pub fn hash(&self) -> u64 {
+        self.to_json()
+            .bytes()
+            .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
+    }
 }
 
-/// Whether a step has a field that releases which read only version 1 would reject.
-fn needs_version_2(step: &Step) -> bool {
-    let has_help = |challenge: &Challenge| !challenge.hints.is_empty() || !is_empty(&&challenge.solution);
-    step.show.is_some()
-        || step.select.is_some()
-        || step.calculator.is_some()
-        || step.challenge.as_ref().is_some_and(|challenge| has_help(challenge) || !challenge.variants.is_empty())
-}
-
-fn needs_version_4(step: &Step) -> bool {
-    step.is_text_only || !step.subject.is_empty() || step.importance != Importance::Core || step.turn.is_some()
-}
-
-fn needs_version_6(step: &Step) -> bool {
-    !step.drawing.is_whole() || step.figure.is_some() || step.task.as_ref().is_some_and(|task| !is_empty(&&task.label))
-}
-
-fn has_fields_of_version_8(step: &Step) -> bool {
-    !step.marked.is_empty() || step.answered_at.is_some() || step.figure == Some(StepFigure::Uptime)
-}
-
-/// Whether a step has what releases which read only version 7 would reject: a newer system, a value of `x`, or a newer word.
-fn needs_version_8(step: &Step) -> bool {
-    let is_new = |scenario: &Scenario| {
-        scenario.conventions().first_lesson_format == 8
-            || scenario.written_values().next().is_some()
-            || scenario.words.iter().any(|(term, _)| term >= Term::X)
-    };
-    let has_value = |action: &Action| action.written_value().is_some();
-    let options = step.turn.iter().flat_map(|turn| &turn.options).map(|option| &option.snapshot);
-    let mut sessions = options.chain([&step.snapshot]).map(|snapshot| &snapshot.session);
-    sessions.any(|session| is_new(&session.scenario) || session.actions.iter().any(|(_, action)| has_value(action)))
-        || step.beside.as_deref().is_some_and(is_new)
-        || step.task.iter().flat_map(|task| &task.solution).flat_map(|event| &event.actions).any(has_value)
-}
-
-fn needs_version_9(step: &Step) -> bool {
-    let is_solved = |challenge: &Challenge| {
-        !challenge.solved_by.is_empty() || challenge.variants.iter().any(|variant| !variant.solved_by.is_empty())
-    };
-    !step.auto_panels
-        || step.is_answered_at_once()
-        || !step.text_checks.is_empty()
-        || step.challenge.as_ref().is_some_and(is_solved)
-}
-
-fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>, version: u64) -> StepEntry<'a> {
+fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
     let name =
         |wanted: Target| step.machines().into_iter().find_map(|(target, name)| (target == wanted).then_some(name));
     let subject = |Subject { machine, shows }: &Subject| {
@@ -213,9 +159,9 @@ fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>, version: u64) -> StepE
         figure: step.figure.as_ref().map(figure),
         stage: step.is_text_only.then_some(false),
         snapshot: if step.is_text_only { Value::Null } else { snapshot(&step.snapshot, previous) },
-        beside: step.beside.as_deref().map_or(Value::Null, to_value),
+        beside: step.beside.as_deref().map_or(Value::Null, |beside| without_defaults(beside, |_| false)),
         show: step.show.as_ref().map(|panels| panels.iter().map(|panel| panel.name()).collect()),
-        auto_panels: (version >= 9 && step.auto_panels && !step.is_text_only).then_some(true),
+        auto_panels: (step.auto_panels && !step.is_text_only).then_some(true),
         checks: step.text_checks.iter().map(|check| json!({ check.kind.name(): check.content })).collect(),
         select: step.select.and_then(name),
         subject: step.subject.iter().filter_map(subject).collect(),

@@ -11,7 +11,7 @@ use ha_lab_systems::ha::action::AMOUNTS;
 use ha_lab_systems::ha::config::ClientConfig as Clients;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::options::{
-    DAY, Field, HasOptions, MS, Unit, count, fields, flag, is_off, length, number, part, seconds,
+    DAY, Field, HasOptions, MS, Unit, count, fields, flag, length, number, part, seconds,
 };
 use ha_lab_systems::ha::service::ServiceConfig;
 use serde::{Deserialize, Serialize};
@@ -55,11 +55,9 @@ pub struct Scenario {
     /// How clients, or a service's app servers, find the master.
     pub router: Router,
     /// The tiers between the clients and the data system, such as app servers and a cache. With `null`, there are none.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<ServiceConfig>,
     /// How clients reach the first tier: the load balancers if there are any, and otherwise the app servers or the
     /// proxies. With `null`, clients have a list of that tier's machines.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub ingress: Option<Ingress>,
     /// The clients and their workload.
     pub clients: Clients,
@@ -81,7 +79,6 @@ pub struct Scenario {
     #[serde(skip_serializing_if = "Words::is_empty")]
     pub words: Words,
     /// Your own captions and highlights, which are shown while the run plays. They don't change the run.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub captions: Vec<Cue>,
 }
 
@@ -303,7 +300,6 @@ pub struct Objective {
     pub rpo_writes: u32,
     /// The RPO as a time: one failover may lose the writes of this long before the master's failure. If it is set, it replaces
     /// `rpo_writes`.
-    #[serde(skip_serializing_if = "is_off")]
     pub rpo_us: Option<Micros>,
 }
 
@@ -317,33 +313,24 @@ pub struct View {
     /// Whether the page shows a notice that the scenario's timings are slowed down so you can watch. It doesn't change any timing.
     pub eye_times: bool,
     /// Whether embedded labs, figures and clips show only the caption and the system, without statistics and controls.
-    #[serde(skip_serializing_if = "is_off")]
     pub plain: bool,
     /// Whether the nodes' logs are shown side by side, together with the results of the actions `write` and `read`.
     /// With `null`, they are shown if the run has such an action.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub logs: Option<bool>,
     /// The machines that aren't drawn in embedded labs, figures and clips. They are still simulated.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub hide: Vec<Target>,
     /// Details, such as leases or shards, that aren't drawn in embedded labs, figures and clips.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub hide_parts: Vec<StagePart>,
     /// How much each machine's card shows in embedded labs, figures and clips.
-    #[serde(skip_serializing_if = "Cards::is_full")]
     pub cards: Cards,
     /// Adds labels and arrowheads to the links between machines. The list holds rules that relabel or hide some links,
     /// and may be empty (`links: on` in YAML). With `null`, links have no labels.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub links: Option<Vec<LinkRule>>,
     /// Where an embedded lab shows a sequence diagram of the run. With `null`, it shows none.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub sequence: Option<super::SequencePlace>,
     /// Buttons with which the reader of an embedded lab can trigger actions.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub buttons: Vec<EventButton>,
     /// A switch or a slider with which the reader of an embedded lab can change one setting.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub control: Option<SettingControl>,
 }
 

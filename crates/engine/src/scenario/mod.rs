@@ -13,11 +13,11 @@ mod changes;
 mod controls;
 mod cue;
 mod database_access;
+mod defaults;
 mod document;
 mod drawing;
 mod geography;
 mod link_rules;
-mod omitted;
 pub(crate) mod options;
 mod parse;
 mod plan;
@@ -47,6 +47,8 @@ pub use advice::{Advice, time_text};
 pub use changes::{Change, changes};
 pub use controls::{EventButton, SettingControl};
 pub use cue::{Cue, Trigger};
+pub use defaults::with_defaults;
+pub(crate) use defaults::{field_without_defaults, without_defaults};
 pub use document::{
     Class, Distribution, Faults, Objective, RandomFaults, RandomKind, Recurring, Scenario, Scheduled, Text, VERSION,
     View,
@@ -68,7 +70,6 @@ pub use ha_lab_systems::ha::pool::{
     Strategy, WarmUp, WorkerConfig as Worker,
 };
 pub use link_rules::{LinkRule, LinkTraffic};
-pub use omitted::add_omitted_options;
 pub use options::{ClockOf, Latency, Machines, NameOf, Network, Router};
 pub(crate) use parse::parse_object;
 pub use parse::{MAX_BYTES, normalize_numbers, parse, parse_lenient, read_as, read_back};

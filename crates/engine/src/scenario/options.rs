@@ -46,7 +46,6 @@ pub struct Network {
     pub zones: Vec<Vec<Target>>,
     /// The zones' names and regions, and the latencies between them. With `null`, a zone is only a group of machines
     /// that lose power together.
-    #[serde(skip_serializing_if = "is_off")]
     pub geography: Option<Geography>,
 }
 
@@ -79,15 +78,12 @@ pub struct Machines {
     /// How long ZooKeeper's servers take for each step of a leader change.
     pub jvm: Jvm,
     /// Custom machine names. Other machines keep their default names, such as A.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<NameOf>,
     /// A supervisor, such as systemd, that restarts crashed processes. With `null`, a crashed process stays down until
     /// an action restarts it.
-    #[serde(skip_serializing_if = "is_off")]
     pub supervisor: Option<Supervisor>,
     /// The machines that `halab import` added on an assumption, because none of the imported files mentions them. The
     /// page marks them, so that you can tell them from the machines in your files.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub assumed: Vec<Target>,
 }
 
@@ -218,7 +214,7 @@ impl HasOptions for Machines {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Scenario, parse};
+    use super::super::parse;
 
     #[test]
     fn machines_can_have_custom_names() {
@@ -226,7 +222,6 @@ mod tests {
         let entry = |index: u8, name: &str| format!(r#"{{"on": {{"node": {index}}}, "name": "{name}"}}"#);
         let scenario = parse(&named(&entry(0, "db-1"))).unwrap();
         assert_eq!(parse(&scenario.to_json()), Ok(scenario.clone()));
-        assert!(!Scenario::default().to_json().contains("names"), "an empty list of names is omitted");
         let mut plain = scenario.clone();
         plain.machines.names.clear();
         assert_eq!(plain.config(1), scenario.config(1), "names don't affect the configuration");

@@ -25,7 +25,7 @@ pub(super) fn to_json(setting: Setting, value: SettingValue) -> Result<Value, Ex
     }
 }
 
-/// Returns the value that a setting's JSON stands for. Options that are off may be missing, and are then `null`.
+/// Returns the value that a setting's JSON stands for.
 pub(super) fn from_json(setting: Setting, json: &Value) -> SettingValue {
     let field = setting.field();
     match json {

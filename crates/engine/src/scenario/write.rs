@@ -21,17 +21,8 @@ pub fn to_text(contents: &impl Serialize) -> String {
 
 /// Serializes to a JSON value.
 pub fn to_value(contents: &impl Serialize) -> Value {
-    reparse(&to_text(contents))
-}
-
-/// Serializes to a JSON value, with `null` for every field that [`to_value`] omits.
-pub(super) fn to_value_with_omitted(contents: &impl Serialize) -> Value {
-    reparse(&Writer { writes_omitted: true, ..Writer::default() }.write(contents))
-}
-
-fn reparse(text: &str) -> Value {
     // Unlike the generic `from_str`, this is compiled in serde_json, which the tests' profile optimizes.
-    text.parse().expect("the writer produces valid JSON")
+    to_text(contents).parse().expect("the writer produces valid JSON")
 }
 
 #[derive(Default)]
@@ -40,8 +31,6 @@ struct Writer {
     depth: usize,
     /// Whether the innermost array or object is still empty.
     empty: bool,
-    /// Whether fields with `skip_serializing_if` are written as `null` instead of being skipped.
-    writes_omitted: bool,
 }
 
 impl Writer {
@@ -84,11 +73,12 @@ impl Writer {
     }
 
     #[inline(never)]
-    fn name(&mut self, name: &str) -> WriteResult {
+    fn name(&mut self, name: Name) {
         self.item();
-        self.quoted(name)?;
-        self.text.push_str(": ");
-        Ok(())
+        // The names of fields and variants need no escapes.
+        self.text.push('"');
+        self.text.push_str(name);
+        self.text.push_str("\": ");
     }
 
     #[inline(never)]
@@ -199,7 +189,7 @@ impl Serializer for &mut Writer {
         value: &T,
     ) -> WriteResult {
         self.open('{');
-        self.name(variant)?;
+        self.name(variant);
         value.serialize(&mut *self)?;
         self.close('}');
         Ok(())
@@ -240,7 +230,7 @@ impl Serializer for &mut Writer {
 
     fn serialize_struct_variant(self, _: Name, _: u32, variant: Name, _: usize) -> Result<Self, fmt::Error> {
         self.open('{');
-        self.name(variant)?;
+        self.name(variant);
         self.open('{');
         Ok(self)
     }
@@ -301,12 +291,8 @@ impl SerializeStruct for &mut Writer {
     type Error = fmt::Error;
 
     fn serialize_field<T: Serialize + ?Sized>(&mut self, name: Name, value: &T) -> WriteResult {
-        self.name(name)?;
+        self.name(name);
         value.serialize(&mut **self)
-    }
-
-    fn skip_field(&mut self, name: Name) -> WriteResult {
-        if self.writes_omitted { SerializeStruct::serialize_field(self, name, &()) } else { Ok(()) }
     }
 
     fn end(self) -> WriteResult {

@@ -1,8 +1,7 @@
 //! The comparison stored with a snapshot: another scenario with the same seed, actions and playhead.
 //!
 //! It is stored in the `with` field as a diff against the snapshot's scenario or a built-in one, whichever is shorter,
-//! so "the same, but synchronous" takes only a few characters. Readers that don't support the field can still open the
-//! snapshot.
+//! so "the same, but synchronous" takes only a few characters.
 
 use ha_lab_sim::SimTime;
 use serde_json::{Map, Value, json};
@@ -28,7 +27,7 @@ impl Snapshot {
     pub fn to_link_beside(&self, preset_diff: &PresetDiff, compared: &ComparedRun) -> String {
         let mut document = self.to_map(preset_diff);
         let mut with = Map::new();
-        if let Some(changes) = diff::between(&to_value(&self.session.scenario), &to_value(&compared.scenario)) {
+        if let Some(changes) = diff::of_scenarios(&self.session.scenario, &compared.scenario) {
             with.insert("but".into(), changes);
         }
         let PresetDiff(built_in) = PresetDiff::of(&compared.scenario);

@@ -3,10 +3,36 @@
 //! Where both documents have an object, the diff is an object with the changed fields. A replaced value is written
 //! `[value]` and a removed field `[]`, so an explicit `null` is unambiguous.
 
+use ha_lab_typed::Path;
 use serde_json::{Map, Value};
 
+use crate::scenario::{Scenario, field_without_defaults, to_value};
+
+/// Returns the diff that turns one scenario into another, or `None` if they are equal. It leaves every default to the reader,
+/// so a new option doesn't change it.
+pub(super) fn of_scenarios(from: &Scenario, to: &Scenario) -> Option<Value> {
+    let to = to_value(to);
+    let mut diff = between(&to_value(from), &to)?;
+    remove_defaults(&mut diff, &Path::default(), &to);
+    Some(diff)
+}
+
+fn remove_defaults(diff: &mut Value, path: &Path, document: &Value) {
+    // A session takes its seed from the document.
+    let is_seed = |path: &Path| *path == Path::of("seed");
+    match diff {
+        Value::Object(fields) => {
+            fields.iter_mut().for_each(|(name, change)| remove_defaults(change, &path.key(name), document));
+        }
+        Value::Array(value) if !value.is_empty() => {
+            *value = field_without_defaults(document, path, is_seed).into_iter().collect();
+        }
+        _ => {}
+    }
+}
+
 /// Returns the diff that turns `from` into `to`, or `None` if they are equal.
-pub(super) fn between(from: &Value, to: &Value) -> Option<Value> {
+pub(crate) fn between(from: &Value, to: &Value) -> Option<Value> {
     if from == to {
         return None;
     }

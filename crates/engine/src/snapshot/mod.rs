@@ -27,7 +27,7 @@
 //! ```
 
 mod comparison;
-mod diff;
+pub(crate) mod diff;
 mod link;
 mod validation;
 
@@ -149,7 +149,7 @@ impl PresetDiff {
         if let Some(name) = name {
             fields.insert("of".into(), name.into());
         }
-        if let Some(changes) = diff::between(&to_value(&base), &to_value(scenario)) {
+        if let Some(changes) = diff::of_scenarios(&base, scenario) {
             fields.insert("but".into(), changes);
         }
         Self(fields)
@@ -286,7 +286,7 @@ const MAX_FILE_NAME_CHARS: usize = 40;
 const EMPTY: &str = r#"{"version": 1}"#;
 
 /// Returns the built-in scenario with the same title and its name, or else the all-defaults scenario.
-fn find_base(scenario: &Scenario) -> (Option<&'static str>, Scenario) {
+pub(crate) fn find_base(scenario: &Scenario) -> (Option<&'static str>, Scenario) {
     let title = &scenario.title;
     let candidates =
         loaded_presets().iter().filter(|preset| !title.en.is_empty() && preset.json.contains(title.en.as_str()));

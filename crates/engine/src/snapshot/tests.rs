@@ -126,3 +126,12 @@ fn a_link_opens_with_the_punctuation_that_follows_it() {
         assert_eq!(Snapshot::from_link(&format!("#m={}{end}", snapshot.to_link())).as_ref(), Ok(&snapshot), "{end}");
     }
 }
+
+#[test]
+fn a_link_has_no_option_that_has_its_default() {
+    let scenario = crate::scenario::read("load_balancers: 2\napp: 3\ndatabase: {type: cluster}").unwrap();
+    let snapshot = Snapshot::of(&Player::new(scenario));
+    let text = snapshot.to_text();
+    assert!(["circuit_breaker", "arbiters", "bulkhead"].iter().all(|word| !text.contains(word)), "{text}");
+    assert_eq!(Snapshot::from_text(&text), Ok(snapshot));
+}

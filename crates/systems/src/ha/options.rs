@@ -74,7 +74,7 @@ pub const HOUR: i64 = 3_600 * SECOND;
 /// A day.
 pub const DAY: i64 = 24 * HOUR;
 
-/// Whether an option is off. It is then omitted from scenarios, so that older releases can read them.
+/// Whether a field is off. The items of lists omit such fields, because links have a list's items whole.
 pub fn is_off<T: Default + PartialEq>(option: &T) -> bool {
     *option == T::default()
 }

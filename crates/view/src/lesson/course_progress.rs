@@ -60,6 +60,14 @@ impl CourseProgress {
         }
     }
 
+    /// Moves a lesson's progress to another key, and adds it to what is there.
+    pub fn rename(&mut self, from: &str, to: &str) {
+        if let Some(LessonProgress { done, last }) = self.lessons.remove(from) {
+            let lesson = self.lessons.entry(to.to_owned()).or_insert(LessonProgress { done: BTreeSet::new(), last });
+            lesson.done.extend(done);
+        }
+    }
+
     /// Returns the step that was open last, or the first.
     pub fn last(&self, key: &str) -> usize {
         self.lessons.get(key).map_or(0, |lesson| lesson.last)

@@ -79,8 +79,8 @@ impl Playback {
     }
 
     /// Returns the key under which the progress in a lesson without a name is stored.
-    pub fn key_of(lesson: &Lesson) -> String {
-        format!("#{:016x}", lesson.fingerprint())
+    fn key_of(lesson: &Lesson) -> String {
+        format!("#2-{:016x}", lesson.fingerprint())
     }
 
     /// Restores saved progress, dropping whatever doesn't fit this lesson.

@@ -15,7 +15,7 @@ use ha_lab_text::{Lang, about};
 use serde_json::{Value, json};
 
 use crate::analysis::diagnosis::{Diagnosis, allowed, timeouts};
-use crate::forms::settings::{self, Control, Draft, Field, Page, Unit, chosen};
+use crate::forms::settings::{self, Control, Field, Page, Unit, chosen};
 
 /// A scenario that differs from the current one in one setting.
 #[derive(Clone, Debug, PartialEq)]
@@ -149,8 +149,7 @@ fn alternatives_by(
     build: &dyn Fn(&Value, Value, &Field) -> Option<Scenario>,
 ) -> Vec<Alternative> {
     let is_service = scenario.is_service();
-    // A service's protection is left out of the document while it is off.
-    let document = if is_service { Draft::of(scenario).document().clone() } else { to_value(scenario) };
+    let document = to_value(scenario);
     let ranked =
         || SERVICE_SETTINGS.iter().filter(|ending| is_service && is_useful(ending, scenario)).chain(&RANKED_SETTINGS);
     let mut found: Vec<(usize, Alternative)> = Vec::new();
@@ -246,8 +245,7 @@ pub struct Change {
 
 /// Returns every setting in which two scenarios differ.
 pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
-    let is_service = sides.iter().any(|side| side.is_service());
-    let documents = sides.map(|side| if is_service { Draft::of(side).document().clone() } else { to_value(side) });
+    let documents = sides.map(to_value);
     let mut changes: Vec<(String, Change)> = Vec::new();
     let pages = Page::ALL.iter().copied().filter(|page| *page != Page::About);
     for page in pages {

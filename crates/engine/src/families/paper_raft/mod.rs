@@ -179,7 +179,7 @@ impl System for PaperRaft {
     }
 
     fn conventions(&self) -> Conventions {
-        Conventions { has_own_names: true, has_exercise_words: true, own_keys: &["logs"], first_lesson_format: 8 }
+        Conventions { has_own_names: true, has_exercise_words: true, own_keys: &["logs"] }
     }
 }
 

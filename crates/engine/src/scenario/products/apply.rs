@@ -1,6 +1,6 @@
 //! Applies a product's settings to a scenario document, and reads them back.
 
-use crate::scenario::omitted::complete;
+use crate::scenario::defaults::complete;
 use ha_lab_typed::NumberError;
 use ha_lab_typed::json::shorten;
 use serde_json::Value;

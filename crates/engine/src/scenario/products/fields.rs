@@ -6,7 +6,7 @@
 use ha_lab_typed::Path;
 use serde_json::Value;
 
-use super::super::omitted::complete;
+use super::super::defaults::complete;
 use super::super::ranges::range_of;
 use super::super::timings::set;
 

@@ -1,6 +1,6 @@
 //! What a product's defaults amount to: its timing preset, and the scenario of a typical deployment.
 
-use crate::scenario::omitted::complete;
+use crate::scenario::defaults::complete;
 use ha_lab_systems::ha::manager::DataPath;
 use ha_lab_typed::Path;
 use serde_json::{Value, json};

@@ -1,6 +1,6 @@
 //! The values of all settings of a product, their conversion from and to scenario fields, and the formulas in its table.
 
-use crate::scenario::omitted::complete;
+use crate::scenario::defaults::complete;
 use serde_json::Value;
 
 use super::fields::{self, Fields};

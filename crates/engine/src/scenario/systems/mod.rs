@@ -96,8 +96,6 @@ pub struct Conventions {
     pub(crate) has_exercise_words: bool,
     /// The options that the YAML form writes in a way of their own.
     pub(crate) own_keys: &'static [&'static str],
-    /// The first lesson format that can have the system, or 0 for any.
-    pub(crate) first_lesson_format: u8,
 }
 
 /// Defines `Setup` from a list of systems and their names in scenario files.

@@ -80,8 +80,7 @@ fn its_acknowledgement_does_not_count() {
 }
 
 #[test]
-fn the_option_is_omitted_from_scenarios_that_do_not_use_it() {
-    assert!(!to_text(&builder().0).contains("never_promoted"), "older releases of the lab read it");
+fn the_option_is_saved() {
     let text = to_text(&with_never_promoted().0);
     let Setup::MasterStandby(read) = parse(&text).unwrap().system else { panic!("{text}") };
     assert_eq!(read.never_promoted, 1);

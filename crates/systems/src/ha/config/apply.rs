@@ -4,7 +4,7 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
-use crate::ha::options::{DAY, Field, HOUR, HasOptions, count, is_off, length, ms, seconds};
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, count, length, ms, seconds};
 
 /// How standbys apply the writes that they have received. Reads on a standby see only what it has applied.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -17,7 +17,6 @@ pub struct Apply {
     pub workers: u8,
     /// How long after the master wrote it each node may apply a write, in the order of the nodes. Nodes that aren't listed
     /// have no delay.
-    #[serde(skip_serializing_if = "is_off")]
     pub delays_us: Vec<Micros>,
 }
 

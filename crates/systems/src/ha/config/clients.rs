@@ -4,7 +4,7 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
-use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, Unit, count, flag, is_off, ms, number, part, up_to};
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, Unit, count, flag, ms, number, part, up_to};
 use crate::ha::pool::RetryBudget;
 use crate::ha::protection::{Bulkhead, CallPolicy, CircuitBreaker, RateLimit};
 
@@ -28,7 +28,6 @@ pub struct ClientConfig {
     pub reads_anywhere: bool,
     /// Whether users are sharded by home region. Each client group then uses only the shards that are nearest to it,
     /// judged by where their owners are at the start of the run.
-    #[serde(skip_serializing_if = "is_off")]
     pub home_shards: bool,
     /// How long the caller waits for the response to one attempt.
     pub timeout_us: Micros,
@@ -41,26 +40,21 @@ pub struct ClientConfig {
     #[serde(rename = "canary_us")]
     pub probe_us: Option<Micros>,
     /// Whether probes write even if all requests are reads. Their writes then enter the logs, and can decide an election.
-    #[serde(rename = "canary_writes", skip_serializing_if = "is_off")]
+    #[serde(rename = "canary_writes")]
     pub always_probes_writes: bool,
     /// Limits each client group's retries to a share of its requests. With `null`, only `attempts` limits them.
     pub retry_budget: Option<RetryBudget>,
     /// Whether the delay before a retry is a random time between 0 and the backoff (full jitter). With `false`, it is a
     /// random time between 1 and 1.5 times the backoff.
-    #[serde(skip_serializing_if = "is_off")]
     pub full_jitter: bool,
     /// The time limit for all attempts of a request together. The deadline travels with the request, so a service can
     /// drop requests that the client has given up on. With `null`, there is no deadline.
-    #[serde(skip_serializing_if = "is_off")]
     pub deadline_us: Option<Micros>,
     /// A circuit breaker, which stops a client group from sending requests while too many of them fail. `null` turns it off.
-    #[serde(skip_serializing_if = "is_off")]
     pub circuit_breaker: Option<CircuitBreaker>,
     /// Limits how many requests each client group has in flight. With `null`, there is no limit.
-    #[serde(skip_serializing_if = "is_off")]
     pub bulkhead: Option<Bulkhead>,
     /// Limits how many requests each client group sends per second. With `null`, there is no limit.
-    #[serde(skip_serializing_if = "is_off")]
     pub rate_limit: Option<RateLimit>,
 }
 

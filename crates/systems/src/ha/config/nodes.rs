@@ -9,8 +9,7 @@ use crate::ha::limits;
 use crate::ha::manager::ManagerLease;
 use crate::ha::message::{Message, OpKind};
 use crate::ha::options::{
-    DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, count, fields, flag, is_off, length, ms, number, part, seconds,
-    up_to,
+    DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, count, fields, flag, length, ms, number, part, seconds, up_to,
 };
 use crate::ha::sentinel::{MinReplicas, Sentinels};
 
@@ -23,30 +22,24 @@ pub struct MasterStandby {
     pub standbys: u8,
     /// The last N standbys are never promoted automatically. They vote and replicate like the others (Patroni:
     /// `nofailover`, Orchestrator: `must_not`).
-    #[serde(skip_serializing_if = "is_off")]
     pub never_promoted: u8,
     /// With Redis Sentinel: the `replica-priority` of each node, in the order of the nodes. The standby with the lowest
     /// value is promoted first, but one with 0 is never promoted. Nodes that aren't listed have 100.
-    #[serde(skip_serializing_if = "is_off")]
     pub replica_priorities: Vec<u32>,
     /// How writes are replicated, and when the master acknowledges them.
     pub replication: Replication,
     /// How many standbys must be connected for the master to accept writes. With `null`, there is no minimum. If
     /// `decision.sentinels.min_replicas` is set too, that one applies.
-    #[serde(skip_serializing_if = "is_off")]
     pub min_replicas: Option<MinReplicas>,
     /// Whether the standbys are hot, warm or cold, and whether they serve reads.
     pub standby: Standby,
     /// How standbys apply the writes that they have received.
-    #[serde(skip_serializing_if = "is_off")]
     pub apply: Apply,
     /// How many of its latest writes the master keeps in its log. A standby that has missed more needs a full resync. With
     /// `null`, no size is set.
-    #[serde(skip_serializing_if = "is_off")]
     pub log_writes: Option<u32>,
     /// A node syncs its log after this many writes, or after 30 s (MySQL: `sync_binlog`). A machine failure loses the rest.
     /// With 0 or 1, it syncs every write.
-    #[serde(skip_serializing_if = "is_off")]
     pub sync_interval_writes: u32,
     /// How a failed master is detected.
     pub detection: Detection,
@@ -54,7 +47,6 @@ pub struct MasterStandby {
     pub decision: Decision,
     /// The rules by which an external monitor, such as MHA or orchestrator, delays or blocks a failover. They apply
     /// only if `decision` is `alone` or `majority`. With `null`, there is no monitor.
-    #[serde(skip_serializing_if = "is_off")]
     pub monitor: Option<Monitor>,
     /// How the old master is prevented from writing.
     pub fencing: Fencing,
@@ -62,7 +54,6 @@ pub struct MasterStandby {
     pub recovery_us: Micros,
     /// How long a full resync from the master takes (`pg_basebackup`, MySQL's clone). A node needs one if its disk was
     /// wiped or its log has diverged. During the resync, the node can't be promoted, and writes don't wait for it.
-    #[serde(skip_serializing_if = "is_off")]
     pub copy_us: Micros,
     /// How long after the first node (the preferred master) has returned it is automatically made master again. With
     /// `null`, there is no automatic failback.
@@ -320,7 +311,6 @@ pub struct Monitor {
     pub replica_timeout_us: Micros,
     /// With orchestrator: whether a promotion waits until the new master has applied all that it has received
     /// (`DelayMasterPromotionIfSQLThreadNotUpToDate`). Otherwise it discards what is left. MHA always waits.
-    #[serde(skip_serializing_if = "is_off")]
     pub waits_for_replay: bool,
 }
 
@@ -446,7 +436,6 @@ pub struct Stonith {
     /// `wait_for_all`, which `two_node` turns on). It applies only if `decision` is `alone`.
     pub wait_for_all: bool,
     /// Whether the master stops waiting for a node to confirm writes as soon as it has fenced that node.
-    #[serde(skip_serializing_if = "is_off")]
     pub exclude_fenced: bool,
 }
 

@@ -4,7 +4,7 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
-use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, count, flag, is_off, ms, seconds, up_to};
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, count, flag, ms, seconds, up_to};
 
 /// Options of the proxies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -31,7 +31,6 @@ pub struct Proxy {
     /// set, checks that time out don't count towards `fall`. With `null`, they count like any other failed check.
     pub node_grace_us: Option<Micros>,
     /// Whether the proxies are shown as HAProxy and follow its rules for health checks. With Patroni, they always are.
-    #[serde(skip_serializing_if = "is_off")]
     pub haproxy: bool,
 }
 

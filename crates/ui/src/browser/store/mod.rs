@@ -101,6 +101,11 @@ impl Store {
         web::remove(self, name);
     }
 
+    /// Returns the names of the values that the browser has.
+    pub fn names(self) -> Vec<String> {
+        web::names(self)
+    }
+
     fn forget_refused(self, name: &str) {
         STATE.with_borrow_mut(|state| state.refused.retain(|it| it.store != self || it.name != name));
     }

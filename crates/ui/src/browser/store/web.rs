@@ -20,6 +20,12 @@ mod in_browser {
         storage(store).is_some_and(|storage| storage.set_item(&key(store, name), value).is_ok())
     }
 
+    pub fn names(store: Store) -> Vec<String> {
+        let (Some(storage), prefix) = (storage(store), key(store, "")) else { return Vec::new() };
+        let name = |index| Some(storage.key(index).ok()??.strip_prefix(&prefix)?.to_owned());
+        (0..storage.length().unwrap_or(0)).filter_map(name).collect()
+    }
+
     pub fn remove(store: Store, name: &str) {
         if let Some(storage) = storage(store) {
             let _ = storage.remove_item(&key(store, name));
@@ -81,6 +87,11 @@ mod in_memory {
             VALUES.with_borrow_mut(|values| values.insert((store, name.to_owned()), value.to_owned()));
         }
         !IS_FULL.get()
+    }
+
+    pub fn names(store: Store) -> Vec<String> {
+        VALUES
+            .with_borrow(|values| values.keys().filter(|(of, _)| *of == store).map(|(_, name)| name.clone()).collect())
     }
 
     pub fn remove(store: Store, name: &str) {

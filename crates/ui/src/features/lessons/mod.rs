@@ -23,6 +23,8 @@ mod page_tests;
 mod player;
 mod presenter;
 #[cfg(test)]
+mod stored_tests;
+#[cfg(test)]
 mod tests;
 mod toolbar;
 mod tools;

@@ -454,12 +454,11 @@ fn the_map_leads_to_steps_topics_and_search_results() {
 }
 
 #[test]
-fn a_stored_lesson_keeps_its_version_and_its_signs() {
+fn an_old_lesson_keeps_its_signs_in_a_link() {
     let steps = json!([{ "stage": false, "text": { "en": "*a* $b$ <i>c</i>" } }]);
     for (version, formulas) in [(4, 0), (5, 1)] {
         let lesson =
             ha_lab_engine::lesson::Lesson::parse(&json!({ "lesson": version, "steps": steps }).to_string()).unwrap();
-        assert!(lesson.to_json().contains(&format!("\"lesson\": {version}")));
         let text = Headless::open_simple(&format!("?lang=en{}", lesson.to_link())).get("lesson-text");
         assert_eq!(text.all(|element| element.tag() == "math").len(), formulas);
         assert!(text.text().contains("<i>c</i>") && text.text().contains("*a* $b$") == (version == 4));

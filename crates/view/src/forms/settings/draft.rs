@@ -5,7 +5,7 @@
 
 use ha_lab_engine::scenario::products::{Product, SettingError, product};
 use ha_lab_engine::scenario::timings::Timing;
-use ha_lab_engine::scenario::{Problem, Scenario, add_omitted_options, normalize_numbers, parse, to_text, to_value};
+use ha_lab_engine::scenario::{Problem, Scenario, normalize_numbers, parse, to_text, to_value, with_defaults};
 use ha_lab_text::Lang;
 use serde_json::Value;
 
@@ -34,7 +34,7 @@ impl Draft {
     /// Creates a draft of a scenario.
     pub fn of(scenario: &Scenario) -> Self {
         Self {
-            document: with_omitted_options(to_value(scenario)),
+            document: to_value(scenario),
             typed: None,
             is_object: true,
             is_changed: false,
@@ -65,7 +65,7 @@ impl Draft {
         let mut document = serde_json::from_str(&text).ok().filter(Value::is_object);
         document.iter_mut().for_each(normalize_numbers);
         self.is_object = document.is_some();
-        self.document = document.map_or_else(|| std::mem::take(&mut self.document), with_omitted_options);
+        self.document = document.as_ref().map_or_else(|| std::mem::take(&mut self.document), with_defaults);
         (self.typed, self.is_changed, self.last_preset) = (Some(text), true, None);
         self.product_edit = ProductEdit::default();
     }
@@ -81,7 +81,7 @@ impl Draft {
         }
         if let Some(slot) = self.document.pointer_mut(pointer) {
             *slot = value;
-            self.document = with_omitted_options(std::mem::take(&mut self.document));
+            self.document = with_defaults(&self.document);
             if product.is_some_and(|product| !product.describes(&self.document)) {
                 remove_product(&mut self.document);
             }
@@ -98,7 +98,7 @@ impl Draft {
     pub fn choose_product(&mut self, product: Option<&Product>) {
         if self.is_object {
             match product {
-                Some(product) => self.document = with_omitted_options(with_deployment(&self.document, product)),
+                Some(product) => self.document = with_defaults(&with_deployment(&self.document, product)),
                 None => remove_product(&mut self.document),
             }
             self.document_changed();
@@ -114,7 +114,7 @@ impl Draft {
     pub fn type_setting(&mut self, name: &str, text: String) {
         let Some(product) = self.product() else { return };
         let mut edit = std::mem::take(&mut self.product_edit);
-        self.document = with_omitted_options(edit.type_in(product, &self.document, name, text));
+        self.document = with_defaults(&edit.type_in(product, &self.document, name, text));
         self.document_changed();
         self.product_edit = edit;
     }
@@ -167,11 +167,6 @@ impl Draft {
         self.product_edit = ProductEdit::default();
         self.problems = check(&to_text(&self.document));
     }
-}
-
-fn with_omitted_options(mut document: Value) -> Value {
-    add_omitted_options(&mut document);
-    document
 }
 
 fn check(text: &str) -> Vec<Problem> {

@@ -89,10 +89,30 @@ fn test_documents() -> impl Iterator<Item = (&'static str, Value)> {
 fn is_offered(document: &Value, leaf: &str) -> bool {
     let ensembles = ["/system/cluster/manager/zookeeper", "/system/master_standby/decision/manager/ensemble/zookeeper"];
     let for_database = ["/router/proxy", "/service/app/connections", "/service/app/database", "/service/app/fallbacks"];
+    // While these are off, only the systems that can have them offer them.
+    let of_some_systems = [
+        "/ingress",
+        "/service",
+        "/acknowledge_early",
+        "/arbiters",
+        "/apply/write_us",
+        "/log_writes",
+        "/monitor",
+        "/sync_interval_writes",
+        "/passive_check",
+        "/balancer/product",
+        "/skip_dependency",
+    ];
+    let is_off = |leaf| document.pointer(leaf).is_some_and(|value| value.is_null() || *value == false || *value == 0);
     match leaf {
+        _ if of_some_systems.iter().any(|end| leaf.ends_with(end)) && is_off(leaf) => false,
+        "/system/master_standby/apply/workers" => !is_off("/system/master_standby/apply/write_us"),
         _ if leaf.starts_with("/machines/jvm") => ensembles.iter().any(|path| document.pointer(path).is_some()),
         // The button Data shows and hides the logs.
         "/ingress/global_balancer/ttl_us" | "/view/logs" => false,
+        // Only the text and the lesson editor have these.
+        _ if ["/view/cards", "/view/control", "/view/links", "/view/sequence"].contains(&leaf) => false,
+        "/network/geography" => document["network"]["zones"] != json!([]),
         _ if let Some(persistence) = leaf.strip_suffix("/appendfsync") => {
             document.pointer(&format!("{persistence}/appendonly")) == Some(&Value::Bool(true))
         }

@@ -9,6 +9,9 @@ use serde::{Deserialize, Serialize};
 use super::{Draft, in_language};
 use crate::lesson::markdown_file::{MarkdownFiles, MarkdownName};
 
+/// The number of the hash's format. The first has none.
+const HASH_PREFIX: &str = "2-";
+
 /// The Markdown files that hold a draft.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct SavedFile {
@@ -20,7 +23,21 @@ pub(super) struct SavedFile {
 
 /// Returns a hash of all that an author can edit in a lesson.
 fn content_hash(lesson: &Lesson) -> String {
-    format!("{:016x}", Lesson { pictures: PictureFiles::default(), ..lesson.clone() }.hash())
+    format!("{HASH_PREFIX}{:016x}", without_pictures(lesson).hash())
+}
+
+fn without_pictures(lesson: &Lesson) -> Lesson {
+    Lesson { pictures: PictureFiles::default(), ..lesson.clone() }
+}
+
+impl SavedFile {
+    /// Replaces an earlier release's hash, if it is that of this lesson.
+    pub(super) fn upgrade(&mut self, lesson: &Lesson) {
+        let is_stored = |hash: &u64| self.hash == format!("{hash:016x}");
+        if !self.hash.starts_with(HASH_PREFIX) && without_pictures(lesson).earlier_hashes().iter().any(is_stored) {
+            self.hash = content_hash(lesson);
+        }
+    }
 }
 
 impl Draft {

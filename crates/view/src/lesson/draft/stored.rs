@@ -120,7 +120,7 @@ impl Draft {
     }
 
     fn from_stored(
-        StoredDraft { lesson, questions, goals, tasks_without_goal, language, has_full_markup, file, .. }: StoredDraft,
+        StoredDraft { lesson, questions, goals, tasks_without_goal, language, has_full_markup, mut file, .. }: StoredDraft,
     ) -> Option<Self> {
         let mut lesson = Lesson::parse(&lesson).ok()?;
         for (step, question) in lesson.steps.iter_mut().zip(questions) {
@@ -137,6 +137,9 @@ impl Draft {
         lesson.has_literal_marks = !has_full_markup && lesson.has_marks();
         for (challenge, (until_us, facts)) in lesson.steps.iter_mut().flat_map(|step| &mut step.challenge).zip(goals) {
             challenge.goal = Assertion { until: until_us.map(SimTime::from_us), facts };
+        }
+        if let Some(file) = &mut file {
+            file.upgrade(&lesson);
         }
         Some(Self { lesson, language: language.as_deref().map(Lang::from_tag), file, ..Self::default() })
     }

@@ -67,7 +67,7 @@ fn values_are_read_as_people_type_them() {
         (
             "app: {rate_limit: {rate: 50 per second, burst: 5}}",
             "/service/app/worker/rate_limit",
-            json!({"per_second": 50, "burst": 5}),
+            json!({"per_second": 50, "per_minute": 0, "burst": 5}),
         ),
         ("app: {service_time: 5ms, worker: {queue: 1}}", "/service/app/worker/service_us", json!(5_000)),
         ("app: {database: {retry_budget: 10%}}", "/service/app/database/retry_budget/share_permille", json!(100)),

@@ -10,7 +10,7 @@ use super::super::section::{INGRESSES, SERVICE_TIERS, Section};
 use super::super::units::{Unit, field_of, without_unit};
 use crate::scenario::products::{Product, product, service_products};
 use crate::scenario::timings::set;
-use crate::scenario::{Scenario, Setup, add_omitted_options, changes, to_value};
+use crate::scenario::{Scenario, Setup, changes, to_value};
 
 /// Returns the `key=value` arguments of `--set` that turn one scenario into another, or `None` if it finds none.
 pub fn assignments(before: &Scenario, after: &Scenario) -> Option<Vec<String>> {
@@ -55,11 +55,10 @@ fn balancer_setting(before: &Scenario, after: &Scenario) -> Option<Vec<String>> 
 }
 
 fn fields(before: &Scenario, after: &Scenario) -> Option<Vec<String>> {
-    let (mut current, mut wanted, mut found) = (before.clone(), to_value(after), Vec::new());
-    add_omitted_options(&mut wanted);
+    let (mut current, wanted, mut found) = (before.clone(), to_value(after), Vec::new());
     for change in changes(&to_value(before), &wanted) {
         let (document, path) = (to_value(&current), Path::of(&change.path));
-        let value = if change.to.is_null() { path.get(&wanted).unwrap_or(&change.to) } else { &change.to };
+        let value = &change.to;
         current = scenario_of(&set(&document, &change.path, value.clone()))?;
         let mut spellings = short_forms(&path, value, after).into_iter().chain([(change.path, value.to_string())]);
         let (key, text) = spellings.find(|(key, text)| {

@@ -25,11 +25,10 @@ use super::tier::options_path;
 use super::units::{Unit, field_of, short_key};
 use super::values::main_field;
 use crate::families::kubernetes::yaml as kubernetes;
+use crate::scenario::defaults::prune;
 use crate::scenario::products::{Product, product};
 use crate::scenario::timings::merge;
-use crate::scenario::{
-    DataPath, MAX_BYTES, NameOf, Router, Scenario, Setup, Target, Text, add_omitted_options, to_value,
-};
+use crate::scenario::{DataPath, MAX_BYTES, NameOf, Router, Scenario, Setup, Target, Text, to_value};
 
 /// Returns the line that [`read_event`](super::read_event) reads as exactly these actions, if there is one.
 pub(crate) fn write_event(actions: &[crate::scenario::Action], scenario: &Scenario) -> Option<String> {
@@ -186,8 +185,7 @@ fn other_names(scenario: &Scenario, names: &[NameOf], compiled: &mut Compiler) -
 /// Returns the fewest fields that turn the document `base` into the scenario.
 fn difference(base: &Value, scenario: &Scenario) -> Value {
     let mut patch = to_value(scenario);
-    add_omitted_options(&mut patch);
-    let is_enough = |patch: &Value| {
+    let is_enough = |_: &Path, patch: &Value| {
         let mut document = base.clone();
         merge(patch, &mut document, &Path::default());
         // The reader would give an omitted field the workers' default, unlike `deserialize`.
@@ -196,26 +194,6 @@ fn difference(base: &Value, scenario: &Scenario) -> Value {
     };
     prune(&mut patch, &Path::default(), &is_enough);
     patch
-}
-
-/// Removes every field below `path` without which the patch is still enough.
-fn prune(patch: &mut Value, path: &Path, is_enough: &dyn Fn(&Value) -> bool) {
-    let children: Vec<Path> = match path.get(patch) {
-        Some(Value::Object(fields)) => fields.keys().map(|key| path.key(key)).collect(),
-        Some(Value::Array(items)) => {
-            return (0..items.len()).for_each(|index| prune(patch, &path.index(index), is_enough));
-        }
-        _ => return,
-    };
-    for child in children {
-        let mut smaller = patch.clone();
-        child.remove(&mut smaller);
-        if is_enough(&smaller) {
-            *patch = smaller;
-        } else {
-            prune(patch, &child, is_enough);
-        }
-    }
 }
 
 /// Writes JSON values with units and names.

@@ -4,9 +4,7 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
-use crate::ha::options::{
-    DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, count, flag, is_off, number, part, seconds, up_to,
-};
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, count, flag, number, part, seconds, up_to};
 
 /// The Kubernetes cluster on which the app servers run as pods.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -97,7 +95,6 @@ pub struct Deployment {
     pub min_ready_us: Micros,
     /// How long a rollout may make no progress before it is reported as failed. A failed rollout isn't rolled back.
     /// `null` means 600 s.
-    #[serde(skip_serializing_if = "is_off")]
     pub progress_deadline_us: Option<Micros>,
     /// How long the `preStop` hook delays SIGTERM. The pod serves meanwhile.
     pub pre_stop_us: Micros,
@@ -314,7 +311,6 @@ pub struct TopologySpread {
     /// How many more pods one node or zone may have than another.
     pub max_skew: u8,
     /// Whether nodes that are `NotReady` or cordoned are ignored when the skew is calculated (`nodeTaintsPolicy: Honor`).
-    #[serde(skip_serializing_if = "is_off")]
     pub honor_taints: bool,
 }
 

@@ -24,7 +24,6 @@ pub struct ServiceConfig {
     /// A non-critical service that the app servers call. With `null`, there is none.
     pub dependency: Option<DependencyConfig>,
     /// The Kubernetes cluster on which the app servers run as pods. With `null`, each app server is a machine of its own.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub kubernetes: Option<KubernetesConfig>,
 }
 

@@ -4,7 +4,7 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
-use crate::ha::options::{Field, HOUR, HasOptions, MS, Unit, count, flag, is_off, ms, number, part, seconds, up_to};
+use crate::ha::options::{Field, HOUR, HasOptions, MS, Unit, count, flag, ms, number, part, seconds, up_to};
 use crate::ha::pool::RetryBudget;
 
 /// The value of a deadline when it is switched on.
@@ -134,7 +134,6 @@ pub struct RateLimit {
     /// How many requests each machine allows per second.
     pub per_second: u32,
     /// How many requests each machine allows per minute. With 0, `per_second` applies instead.
-    #[serde(skip_serializing_if = "is_off")]
     pub per_minute: u32,
     /// How many requests may arrive in a burst beyond the rate. As in nginx, the bucket holds `burst` + 1 tokens.
     pub burst: u16,

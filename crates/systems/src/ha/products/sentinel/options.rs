@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Persistence;
 use crate::ha::limits;
-use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, count, is_off, ms, part, seconds, up_to};
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, count, ms, part, seconds, up_to};
 
 /// Sentinels that monitor the master and its standbys, and run failovers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -31,10 +31,8 @@ pub struct Sentinels {
     /// `master_standby` applies, if it is set.
     pub min_replicas: Option<MinReplicas>,
     /// What the Redis nodes save to disk. With `null`, they save every write, as with `appendonly yes` and `appendfsync always`.
-    #[serde(skip_serializing_if = "is_off")]
     pub persistence: Option<Persistence>,
     /// How long the transfer in a full resync takes, and how many writes the master buffers meanwhile.
-    #[serde(skip_serializing_if = "is_off")]
     pub full_sync: FullSync,
 }
 

@@ -17,6 +17,7 @@ use super::{DraftMsg, Msg};
 use crate::browser::Timeout;
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 use crate::core::{Lab, Link};
+use crate::features::lessons::player::earlier_keys;
 use crate::features::lessons::player::solved::task_key;
 use crate::widgets::button::Button;
 use crate::widgets::progress;
@@ -116,7 +117,8 @@ impl Solvability {
                     |entry| (entry.search, entry.changes),
                 );
                 // The browser doesn't store which variant was solved.
-                let is_solved_by_author = count == 0 && solved.contains(&task);
+                let is_solved_by_author =
+                    count == 0 && (solved.contains(&task) || earlier_keys::is_solved(step, solved));
                 self.entries.push(Entry { step: index, variant, key, is_solved_by_author, search, changes });
             }
         }

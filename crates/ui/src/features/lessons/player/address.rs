@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use ha_lab_engine::lesson::{LINK_PREFIX, Lesson, limits};
 use ha_lab_typed::{max_file_bytes, text_within};
-use ha_lab_view::lesson::{Chapter, OpenError, Playback, Progress, check_file_address, is_file_address, read_file};
+use ha_lab_view::lesson::{Chapter, OpenError, Progress, check_file_address, is_file_address, read_file};
 use yew::{Html, html};
 
 use super::{LessonPlayer, Msg, builtin, chapter, history, playback};
@@ -162,7 +162,7 @@ impl LessonPlayer {
         }
         let is_link = file.is_none();
         let loaded = match lesson {
-            Ok(lesson) => Playback::new(Rc::unwrap_or_clone(lesson), file),
+            Ok(lesson) => self.playback_of(Rc::unwrap_or_clone(lesson), file),
             Err(error) => {
                 self.linked = is_link.then(String::new);
                 return self.fail(lab, file, error);

@@ -16,7 +16,7 @@ use crate::widgets::{dialog, search_field};
 
 const MAP_STYLE: &str = include_str!("../../../../../../assets/styles/course-map.css");
 /// The local storage key of the progress.
-const PROGRESS_KEY: &str = "course-progress";
+pub(super) const PROGRESS_KEY: &str = "course-progress";
 /// The built-in lesson that comes before the first chapter.
 const INTRODUCTION: &str = "first-ten-minutes";
 const INTRODUCTION_MINUTES: usize = 10;

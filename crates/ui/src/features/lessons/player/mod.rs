@@ -12,6 +12,7 @@ pub mod chapter;
 mod course_index;
 pub mod course_map;
 pub mod drawing;
+pub mod earlier_keys;
 pub mod figure;
 mod formula;
 pub mod goal;

@@ -62,7 +62,8 @@ impl LessonPlayer {
             self.awaits_lesson = true;
             return address::fetch(file.clone(), address::Start::Restored(progress), link);
         }
-        self.resume_at(lab, lesson.and_then(|lesson| Playback::new(lesson, name)), progress);
+        let playback = lesson.and_then(|lesson| self.playback_of(lesson, name));
+        self.resume_at(lab, playback, progress);
     }
 
     /// Continues a lesson from the given progress.
@@ -111,7 +112,7 @@ impl LessonPlayer {
             self.effects.push(Effect::Navigate(Page::Lab));
         }
         let (steps, step) = (lesson.steps.len(), self.take_wanted_step(&lesson).unwrap_or(step));
-        let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang().lesson().empty) };
+        let Some(playback) = self.playback_of(lesson, name) else { return self.notify(lab.lang().lesson().empty) };
         // The previous lesson's program must not run in this one.
         javascript::clear(self);
         self.is_preview = is_preview;

@@ -10,7 +10,7 @@ use crate::browser::Store;
 use crate::core::request;
 
 /// The local storage key of the solved challenges.
-const SOLVED_KEY: &str = "solved";
+pub(super) const SOLVED_KEY: &str = "solved";
 
 /// Loads the keys of the challenges that were solved in this browser.
 pub(super) fn load() -> BTreeSet<String> {
@@ -19,11 +19,15 @@ pub(super) fn load() -> BTreeSet<String> {
 
 /// Returns the key under which a step's task is stored as solved. It depends on what is graded, and not on any text.
 pub fn task_key(step: &Step) -> Option<String> {
+    Some(format!("task.2-{:016x}", task(step)?.fingerprint()))
+}
+
+/// Returns a lesson that has only what is graded in a step's challenge.
+pub(super) fn task(step: &Step) -> Option<Lesson> {
     let challenge = Challenge { hints: Vec::new(), solution: Text::default(), ..step.challenge.clone()? };
     let session = &step.snapshot.session;
     let start = request::start_of(session.seed, session.scenario.clone());
-    let task = Lesson { steps: vec![Step { challenge: Some(challenge), ..Step::of(start) }], ..Lesson::default() };
-    Some(format!("task.{:016x}", task.fingerprint()))
+    Some(Lesson { steps: vec![Step { challenge: Some(challenge), ..Step::of(start) }], ..Lesson::default() })
 }
 
 impl LessonPlayer {

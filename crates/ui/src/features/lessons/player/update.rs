@@ -80,7 +80,8 @@ impl LessonPlayer {
                 self.leave(lab);
             }
             Event::LessonOpened(lesson) => {
-                let step = self.course.last(&Playback::key_of(lesson));
+                let playback = self.playback_of(Lesson::clone(lesson), None);
+                let step = playback.map_or(0, |playback| self.course.last(&playback.key));
                 self.open(lab, Lesson::clone(lesson), None, step);
             }
             // The user's own system needs the lab's page, and the lesson's text doesn't describe it.

@@ -12,7 +12,7 @@ pub use workers::{Agent, Election, LeaseConfig, ManagerLease, Members, Spread, W
 use super::{raft, zab};
 use crate::ha::limits;
 use crate::ha::message::Pos;
-use crate::ha::options::{Field, HasOptions, SECOND, flag, is_off, length, ms, part, up_to};
+use crate::ha::options::{Field, HasOptions, SECOND, flag, length, ms, part, up_to};
 
 /// Options of a cluster: a manager ensemble, and what it manages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -27,11 +27,9 @@ pub struct Cluster {
     pub spare_members: u8,
     /// The last N members are arbiters, which vote but hold no data (MongoDB: `arbiterOnly`). It applies only if
     /// `manager` is `etcd` and `data` is `through_the_log`.
-    #[serde(skip_serializing_if = "is_off")]
     pub arbiters: u8,
     /// Whether the leader acknowledges a write before it is committed (MongoDB: `w: 1`). It applies only if `manager`
     /// is `etcd` and `data` is `through_the_log`.
-    #[serde(skip_serializing_if = "is_off")]
     pub acknowledge_early: bool,
     /// Where client data is stored.
     pub data: DataPath,

@@ -4,7 +4,7 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
-use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, count, flag, is_off, length, ms, part, seconds};
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, count, flag, length, ms, part, seconds};
 use crate::ha::pool::{BalancerConfig, Check};
 
 const ADVERT: Field = ms("advert_us", 10 * MS, 255 * SECOND);
@@ -78,15 +78,12 @@ pub struct Vrrp {
     /// `base_reachable_time`). The actual time is random, between 0.5 and 1.5 times this value.
     pub arp_timeout_us: Micros,
     /// Whether keepalived uses VRRP version 3 instead of version 2. If `advert_us` is below one second, it always uses version 3.
-    #[serde(skip_serializing_if = "is_off")]
     pub version_3: bool,
     /// Separate settings for each machine, in the order of the machines. A machine that isn't listed uses the shared
     /// settings, and has `password` 0.
-    #[serde(skip_serializing_if = "is_off")]
     pub instances: Vec<VrrpInstance>,
     /// Whether keepalived runs directly on the workers of a `pool`, which then has no load balancers. Other kinds of
     /// system ignore this field.
-    #[serde(skip_serializing_if = "is_off")]
     pub on_servers: bool,
 }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::budget::RetryBudget;
 use crate::ha::limits;
 use crate::ha::options::{
-    Field, HOUR, HasOptions, MS, SECOND, Unit, count, fields, flag, is_off, length, ms, number, part, seconds, up_to,
+    Field, HOUR, HasOptions, MS, SECOND, Unit, count, fields, flag, length, ms, number, part, seconds, up_to,
 };
 use crate::ha::protection::{Bulkhead, CallPolicy, CircuitBreaker, RateLimit};
 use crate::ha::service::{DependencyConfig, Failure};
@@ -24,10 +24,8 @@ pub struct PoolConfig {
     /// The capacity of each worker.
     pub worker: WorkerConfig,
     /// A non-critical service that the workers call. With `null`, there is none.
-    #[serde(skip_serializing_if = "is_off")]
     pub dependency: Option<DependencyConfig>,
     /// Whether a request continues without the dependency if the call to it fails.
-    #[serde(skip_serializing_if = "is_off")]
     pub skip_dependency: bool,
 }
 
@@ -70,7 +68,6 @@ impl PoolConfig {
 pub struct BalancerConfig {
     /// The load balancer software to simulate, with its own terms and its rules for health checks and retries. With
     /// `null`, the load balancer is a generic one.
-    #[serde(skip_serializing_if = "is_off")]
     pub product: Option<BalancerProduct>,
     /// The number of load balancers. Without an `ingress`, a client switches to the next one when its load balancer
     /// doesn't respond.
@@ -84,12 +81,10 @@ pub struct BalancerConfig {
     /// Takes a worker out of rotation for a while when its requests keep failing (outlier detection). `null` turns it off.
     pub ejection: Option<Ejection>,
     /// nginx's passive health check, which is an alternative to `ejection`. `null` turns it off.
-    #[serde(skip_serializing_if = "is_off")]
     pub passive_check: Option<PassiveCheck>,
     /// The panic threshold, in thousandths. If the share of healthy workers falls below it, the load balancer ignores
     /// their health and uses all of them (Envoy: `healthy_panic_threshold`, whose default is 50%). 0 turns panic mode
     /// off.
-    #[serde(skip_serializing_if = "is_off")]
     pub panic_permille: u32,
     /// How the load balancer retries failed requests. With `null`, it never retries.
     pub retries: Option<Retries>,
@@ -97,33 +92,25 @@ pub struct BalancerConfig {
     pub timeout_us: Micros,
     /// How long the load balancer waits for a connection to a worker whose machine is down or cut off. A value above
     /// `timeout_us` takes effect only if `product` is set. With `null`, only `timeout_us` applies.
-    #[serde(skip_serializing_if = "is_off")]
     pub connect_timeout_us: Option<Micros>,
     /// Limits the concurrent requests to each worker, and how long a request waits when every worker is at that limit
     /// (HAProxy: `maxconn` and `timeout queue`; nginx: `max_conns`). With `null`, there is no limit.
-    #[serde(skip_serializing_if = "is_off")]
     pub max_connections: Option<Bulkhead>,
     /// How long a worker that returns to rotation takes to ramp up from 10% to its full share of the requests. With 0,
     /// it gets its full share at once.
     pub slow_start_us: Micros,
     /// The last N workers are backup servers, which get requests only while no other worker is available.
-    #[serde(skip_serializing_if = "is_off")]
     pub backups: u8,
     /// Whether the load balancer uses only the nearest available workers. It prefers its own zone, and then its own region.
-    #[serde(skip_serializing_if = "is_off")]
     pub prefer_local: bool,
     /// The time limit for all attempts of a request together. The deadline is passed on to the workers. With `null`,
     /// only the client's deadline applies, if it has one.
-    #[serde(skip_serializing_if = "is_off")]
     pub deadline_us: Option<Micros>,
     /// A circuit breaker, which rejects all requests while too many fail. It covers all workers together. `null` turns it off.
-    #[serde(skip_serializing_if = "is_off")]
     pub circuit_breaker: Option<CircuitBreaker>,
     /// Limits how many requests each load balancer handles at a time. With `null`, there is no limit.
-    #[serde(skip_serializing_if = "is_off")]
     pub bulkhead: Option<Bulkhead>,
     /// Limits how many requests each load balancer accepts per second (nginx: `limit_req`). With `null`, there is no limit.
-    #[serde(skip_serializing_if = "is_off")]
     pub rate_limit: Option<RateLimit>,
 }
 
@@ -340,31 +327,23 @@ pub struct Retries {
     pub budget: Option<RetryBudget>,
     /// Retry only when the connection was refused or could not be established in time, and not after an error response,
     /// a reset or a response timeout (HAProxy: `retry-on conn-failure`).
-    #[serde(skip_serializing_if = "is_off")]
     pub only_failed_connections: bool,
     /// Pass a worker's error response on to the client instead of retrying (nginx: `proxy_next_upstream` without `http_503`).
-    #[serde(skip_serializing_if = "is_off")]
     pub except_error_responses: bool,
     /// Don't retry after a timeout (nginx: `proxy_next_upstream` without `timeout`).
-    #[serde(skip_serializing_if = "is_off")]
     pub except_timeouts: bool,
     /// Don't retry a refused connection (nginx: `proxy_next_upstream` without `error`; HAProxy: `retry-on` without `conn-failure`).
-    #[serde(skip_serializing_if = "is_off")]
     pub except_refusals: bool,
     /// Don't retry after the worker has reset the connection (nginx: `proxy_next_upstream` without `error`; HAProxy:
     /// `retry-on` without `empty-response`).
-    #[serde(skip_serializing_if = "is_off")]
     pub except_resets: bool,
     /// If this is set, a retry goes to the same worker after this delay (HAProxy without `option redispatch`). With
     /// `null`, a retry goes to another worker.
-    #[serde(skip_serializing_if = "is_off")]
     pub same_worker_after_us: Option<Micros>,
     /// Backoff before a retry on another worker. It doubles with each further retry.
-    #[serde(skip_serializing_if = "is_off")]
     pub backoff_us: Micros,
     /// Whether the delay before a retry is a random time between 0 and the backoff (full jitter). With `false`, it is a
     /// random time between 1 and 1.5 times the backoff.
-    #[serde(skip_serializing_if = "is_off")]
     pub full_jitter: bool,
 }
 
@@ -431,15 +410,12 @@ pub struct WorkerConfig {
     /// Makes the server slower for a while after it starts. With `null`, it runs at full speed at once.
     pub warm_up: Option<WarmUp>,
     /// Limits how many requests the server accepts per second. With `null`, there is no limit.
-    #[serde(skip_serializing_if = "is_off")]
     pub rate_limit: Option<RateLimit>,
     /// Load shedding: a request that has waited in the queue for longer than this is rejected. With `null`, a request
     /// is served however long it has waited.
-    #[serde(skip_serializing_if = "is_off")]
     pub shed_after_us: Option<Micros>,
     /// How long the queue may keep overflowing before the process runs out of memory and crashes. With `null`, overload
     /// never crashes the process.
-    #[serde(skip_serializing_if = "is_off")]
     pub crash_after_us: Option<Micros>,
 }
 

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Wire;
 use crate::ha::manager::{raft, zab};
-use crate::ha::options::{Field, HOUR, HasOptions, MS, SECOND, count, flag, is_off, ms, part};
+use crate::ha::options::{Field, HOUR, HasOptions, MS, SECOND, count, flag, ms, part};
 
 /// Options of Raft.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -35,7 +35,6 @@ pub struct Etcd {
     /// Whether a slow disk blocks a member, as in etcd. If a disk sync takes longer than a heartbeat interval, the
     /// member sends nothing and its timers pause until the sync completes. A leader with a stalled disk is therefore
     /// replaced.
-    #[serde(skip_serializing_if = "is_off")]
     pub blocks_on_disk: bool,
     /// Whether the members exchange messages over connections or as datagrams.
     pub wire: Wire,

@@ -7,9 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::Manager;
 use crate::ha::config::{Durability, Fallback, Replication, ReplicationMode};
 use crate::ha::manager::tree::Recipe;
-use crate::ha::options::{
-    DAY, Field, HOUR, HasOptions, MS, SECOND, count, flag, is_off, length, ms, part, seconds, up_to,
-};
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, count, flag, length, ms, part, seconds, up_to};
 use crate::ha::pool::{Ejection, Strategy};
 use crate::ha::{NodeSet, limits};
 
@@ -54,26 +52,20 @@ pub struct Workers {
     /// The minimum number of in-sync replicas of a shard, including its owner (Kafka: `min.insync.replicas`). Below it,
     /// a shard with `sync` replication rejects writes. Kafka with `async` replication still accepts them, but reads
     /// don't see them. 0 means no minimum.
-    #[serde(skip_serializing_if = "is_off")]
     pub min_in_sync: u8,
     /// Whether an out-of-sync replica may become a shard's owner when no in-sync replica is running (Kafka:
     /// `unclean.leader.election.enable`). The acknowledged writes that it lacks are lost.
-    #[serde(skip_serializing_if = "is_off")]
     pub unclean_election: bool,
     /// Whether a worker that is stopped exits without handing over its shards (Kafka: `controlled.shutdown.enable=false`).
-    #[serde(skip_serializing_if = "is_off")]
     pub abrupt_stop: bool,
     /// Whether a write counts as done as soon as it is sent to the owner (Kafka: `acks=0`).
-    #[serde(skip_serializing_if = "is_off")]
     pub fire_and_forget: bool,
     /// How many writes a worker collects before it syncs its log to disk (Kafka: `log.flush.interval.messages`). It
     /// also syncs after 30 s. A machine failure loses the writes that aren't synced yet. With 0, every write is synced.
-    #[serde(skip_serializing_if = "is_off")]
     pub sync_interval_writes: u32,
     /// Whether a worker has to write to the manager in order to take over a shard. If so, no takeover is possible while
     /// the manager's database is full (`manager_full`). With `false`, a waiting worker takes over as soon as the
     /// owner's lease expires, as with etcd's locks.
-    #[serde(skip_serializing_if = "is_off")]
     pub takeover_writes: bool,
 }
 
@@ -193,7 +185,6 @@ pub struct ManagerLease {
     pub lease: LeaseConfig,
     /// An agent such as Patroni, which holds the lease and runs the database as a separate process. With `null`, the
     /// database process holds the lease itself.
-    #[serde(skip_serializing_if = "is_off")]
     pub agent: Option<Agent>,
 }
 
@@ -222,20 +213,15 @@ pub struct Agent {
     pub maximum_lag_on_failover: u32,
     /// Whether a standby can be promoted only if it has every write up to the master's last recorded position (Patroni:
     /// `maximum_lag_on_failover: 0`).
-    #[serde(skip_serializing_if = "is_off")]
     pub zero_lag_only: bool,
     /// With `sync` replication: how many standbys are synchronous. `null` means one.
-    #[serde(skip_serializing_if = "is_off")]
     pub synchronous_node_count: Option<u8>,
     /// The data nodes that are never promoted, by index (Patroni's tag `nofailover`). The standbys in `never_promoted`
     /// are excluded as well.
-    #[serde(skip_serializing_if = "is_off")]
     pub nofailover: NodeSet,
     /// The data nodes that never become synchronous standbys, by index (Patroni's tag `nosync`).
-    #[serde(skip_serializing_if = "is_off")]
     pub nosync: NodeSet,
     /// Maintenance mode: the agents don't start, demote or promote a database, unless the operator orders it.
-    #[serde(skip_serializing_if = "is_off")]
     pub pause: bool,
 }
 
@@ -309,7 +295,6 @@ pub struct LeaseConfig {
     pub poll_us: Option<Micros>,
     /// How long a master keeps trying to renew its lease before it steps down (Patroni: `retry_timeout`, Kubernetes:
     /// the renew deadline). With `null`, it keeps trying until the lease expires.
-    #[serde(skip_serializing_if = "is_off")]
     pub retry_timeout_us: Option<Micros>,
 }
 
