@@ -1,6 +1,6 @@
 //! The built-in scenarios.
 
-use super::{Scenario, parse};
+use super::{Scenario, read_back};
 
 /// A built-in scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,9 +20,9 @@ impl Preset {
     }
 }
 
-/// Parses a scenario that is part of the program. `expect` would add the problems' `Debug` to the page's first load.
+/// Parses a scenario that is part of the program. The tests have validated it.
 pub(crate) fn parse_built_in(json: &str) -> Scenario {
-    parse(json).unwrap_or_else(|_| panic!("built-in scenarios are valid"))
+    read_back(json).unwrap_or_else(|_| panic!("built-in scenarios are valid"))
 }
 
 /// The topics that group the built-in scenarios.
@@ -271,12 +271,14 @@ pub fn preset(name: &str) -> Option<Preset> {
 
 #[cfg(test)]
 mod tests {
+    use super::super::parse;
     use super::*;
 
     #[test]
     fn every_built_in_scenario_is_valid_and_described_in_both_languages() {
         for preset in presets() {
             let scenario = parse(preset.json).unwrap_or_else(|problems| panic!("{}:\n{problems}", preset.name));
+            assert_eq!(preset.scenario(), scenario);
             for text in [&scenario.title, &scenario.story] {
                 assert!(!text.en.is_empty() && !text.zh.is_empty(), "{}", preset.name);
             }

@@ -112,22 +112,24 @@ pub(super) const STANDBYS: &str = "system.master_standby.standbys";
 /// Returns a range as it applies to a document. A master that holds a manager's lease by itself needs no standby: unlike a
 /// `single_node`, it stops serving when it can't renew the lease.
 pub(super) fn in_document(range: Range, document: &Value) -> Range {
-    let lease = &document["system"]["master_standby"]["decision"]["manager"];
-    let allows_none = range.path == STANDBYS && lease.is_object() && lease["agent"].is_null();
+    let lease = || &document["system"]["master_standby"]["decision"]["manager"];
+    let allows_none = range.path == STANDBYS && lease().is_object() && lease()["agent"].is_null();
     if allows_none { Range { min: 0, ..range } } else { range }
 }
 
 /// Returns every range and length violation, with its path.
 pub(super) fn check(document: &Value) -> Vec<Problem<Mismatch>> {
     let mut problems = Vec::new();
-    for range in RANGES.iter().map(|range| in_document(*range, document)) {
+    let mut presence = Presence { document, absent: None };
+    for range in RANGES.iter().filter(|range| presence.may_have(range.path)) {
+        let range = in_document(*range, document);
         Path::visit(document, range.path, &mut |path, value| out_of_range(path, value, range, &mut problems));
     }
     Path::visit(document, &format!("{ACTION}set"), &mut |path, set| problems.extend(unsuitable_value(path, set)));
     for pattern in ["faults.scheduled[].do.write.value", "view.buttons[].do[].write.value"] {
         check_written_values(document, pattern, &mut problems);
     }
-    for length in LENGTHS {
+    for length in LENGTHS.iter().filter(|length| presence.may_have(length.path)) {
         Path::visit(document, length.path, &mut |path, value| {
             let expected = match value {
                 Value::Array(items) if items.len() > length.max => Expected::List(Some(length.max)),
@@ -138,6 +140,35 @@ pub(super) fn check(document: &Value) -> Vec<Problem<Mismatch>> {
         });
     }
     problems
+}
+
+/// Skips the paths below an object that a document lacks, such as those of the other systems. They are most of a table, and
+/// follow each other in it.
+struct Presence<'a> {
+    document: &'a Value,
+    /// The start of the last path that the document lacks, up to the missing key and its dot.
+    absent: Option<&'static str>,
+}
+
+impl Presence<'_> {
+    fn may_have(&mut self, path: &'static str) -> bool {
+        if self.absent.is_some_and(|absent| path.starts_with(absent)) {
+            return false;
+        }
+        let (mut value, mut start) = (self.document, 0);
+        for (dot, _) in path.match_indices('.') {
+            value = &value[path[start..dot].trim_end_matches("[]")];
+            if value.is_null() || value.as_array().is_some_and(Vec::is_empty) {
+                self.absent = Some(&path[..=dot]);
+                return false;
+            }
+            if value.is_array() {
+                break;
+            }
+            start = dot + 1;
+        }
+        true
+    }
 }
 
 /// Returns the range violations in an action.

@@ -124,16 +124,21 @@ impl Timing {
 #[must_use]
 pub fn set(document: &Value, path: &str, value: Value) -> Value {
     let mut changed = document.clone();
+    set_in(&mut changed, path, value);
+    changed
+}
+
+/// Like [`set`], in place.
+pub(super) fn set_in(document: &mut Value, path: &str, value: Value) {
     let (item, rest) = path.split_at(path.rfind(']').map_or(0, |end| end + 1));
     let at = Path::of(item);
     let is_item = at.to_string() == item && (rest.is_empty() || rest.starts_with('.'));
     let nested = |path: &str, value| path.rsplit('.').fold(value, |inner, name| json!({ name: inner }));
-    match at.get_mut(&mut changed).filter(|_| is_item && !item.is_empty()) {
+    match at.get_mut(document).filter(|_| is_item && !item.is_empty()) {
         Some(target) if rest.is_empty() => merge(&value, target, &at),
         Some(target) => merge(&nested(&rest[1..], value), target, &at),
-        None => merge(&nested(path, value), &mut changed, &Path::default()),
+        None => merge(&nested(path, value), document, &Path::default()),
     }
-    changed
 }
 
 /// Merges `settings` into `target`, the value at the path `at`: objects field by field, everything else whole. A choice that

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::super::defaults::complete;
 use super::super::ranges::range_of;
-use super::super::timings::set;
+use super::super::timings::set_in;
 
 /// The path of a cluster's ensemble.
 pub(super) const CLUSTER_ENSEMBLE: &str = "system.cluster.manager";
@@ -41,10 +41,13 @@ pub(super) fn get<'a>(document: &'a Value, path: &str) -> Option<&'a Value> {
 /// Returns the document with those fields set that apply to it.
 pub(super) fn write(document: &Value, fields: Fields) -> Value {
     let layout = complete(document);
-    fields.into_iter().fold(document.clone(), |document, (path, value)| match locate(&layout, &path) {
-        Some(path) => set(&document, &path, value),
-        None => document,
-    })
+    let mut written = document.clone();
+    for (path, value) in fields {
+        if let Some(path) = locate(&layout, &path) {
+            set_in(&mut written, &path, value);
+        }
+    }
+    written
 }
 
 /// The field that determines the number of nodes.

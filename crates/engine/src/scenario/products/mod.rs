@@ -51,7 +51,7 @@ mod vrrp_state;
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
-use std::sync::LazyLock;
+use std::sync::{LazyLock, OnceLock};
 
 pub use apply::{Applied, Reading, SettingError, SettingProblem};
 pub use evidence::{Coverage, Evidence, tables_of};
@@ -154,6 +154,9 @@ pub struct Product {
     /// The path of the tier that this table describes; `None`: the scenario's system.
     #[serde(skip)]
     tier: Option<&'static str>,
+    /// The result of [`Self::base_document`], which reading a scenario needs many times.
+    #[serde(skip)]
+    base_document: OnceLock<Value>,
 }
 
 /// A typical deployment.
@@ -221,7 +224,7 @@ impl Product {
 
     /// Returns the numbers of nodes that a deployment can have.
     pub fn node_range(&self) -> RangeInclusive<usize> {
-        let limit = || fields::node_field(&self.base_document()).map_or(0, fields::NodeField::max_nodes);
+        let limit = || fields::node_field(self.base_document()).map_or(0, fields::NodeField::max_nodes);
         self.deployment.min_nodes..=self.deployment.max_nodes.unwrap_or_else(limit)
     }
 }

@@ -117,7 +117,7 @@ mod tests {
             words: table.words.clone(),
             acks_help: table.setting("acks").map(|acks| acks.help.clone()),
             coverage: table.coverage(),
-            failover: table.tier.is_none().then(|| Failover::of(&parse_lenient(&table.base_document()))),
+            failover: table.tier.is_none().then(|| Failover::of(&parse_lenient(table.base_document()))),
         };
         serde_json::to_string(&overview).unwrap()
     }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::super::Setup;
 use super::super::document::{Text, VERSION};
 use super::super::parse::parse_lenient;
-use super::super::timings::{Sourced, Timing, merge, set};
+use super::super::timings::{Sourced, Timing, merge, set_in};
 use super::super::write::to_value;
 use super::fields::{self, CLUSTER_ENSEMBLE, LEASE_ENSEMBLE};
 use super::values::Values;
@@ -24,11 +24,11 @@ impl Product {
         merge(&self.model, &mut settings, &Path::default());
         if let Some(ensemble) = self.ensemble.as_deref().and_then(product) {
             let defaults = Path::of(CLUSTER_ENSEMBLE).get(&ensemble.preset().settings).cloned();
-            settings = set(&settings, LEASE_ENSEMBLE, defaults.expect("an ensemble's preset is a cluster"));
+            set_in(&mut settings, LEASE_ENSEMBLE, defaults.expect("an ensemble's preset is a cluster"));
         }
         for (path, value) in Values::defaults(self).fields() {
             if !self.preset_keeps.contains(&path) {
-                settings = set(&settings, &path, value);
+                set_in(&mut settings, &path, value);
             }
         }
         // A preset doesn't turn a system into a pool.
@@ -62,10 +62,10 @@ impl Product {
     /// `None` if `nodes` is not in [`Self::node_range`].
     pub fn deployment(&self, nodes: usize) -> Option<Value> {
         let document = self.base_document();
-        let field = fields::node_field(&document).filter(|_| self.node_range().contains(&nodes))?;
+        let field = fields::node_field(document).filter(|_| self.node_range().contains(&nodes))?;
         let mut fields = Values::defaults(self).fields();
         fields.push((field.path.to_owned(), (nodes - field.others).into()));
-        let mut scenario = parse_lenient(&fields::write(&document, fields));
+        let mut scenario = parse_lenient(&fields::write(document, fields));
         if let Setup::Cluster(cluster) = &mut scenario.system
             && let DataPath::Workers(workers) = &mut cluster.data
         {
@@ -77,11 +77,15 @@ impl Product {
     /// Whether a document has this product's kind of system. HAProxy's preset, for example, also applies to the proxy of a
     /// database, but that doesn't make the database an HAProxy.
     pub fn describes(&self, document: &Value) -> bool {
-        parse_lenient(document).shape() == parse_lenient(&self.base_document()).shape()
+        parse_lenient(document).shape() == parse_lenient(self.base_document()).shape()
     }
 
     /// Returns the preset combined with the deployment's own fields, as a complete document.
-    pub(super) fn base_document(&self) -> Value {
+    pub(super) fn base_document(&self) -> &Value {
+        self.base_document.get_or_init(|| self.combine_base_document())
+    }
+
+    fn combine_base_document(&self) -> Value {
         // The deployment's fields come first because a preset adapts to a pool, and last because they override it.
         let mut document = self.preset().over(&self.deployment.fields);
         merge(&self.deployment.fields, &mut document, &Path::default());

@@ -1,6 +1,6 @@
 //! The products that can be a tier of a service: nginx and HAProxy as its load balancers, and keepalived as its ingress.
 
-use std::sync::LazyLock;
+use std::sync::{LazyLock, OnceLock};
 
 use ha_lab_typed::Path;
 use serde_json::{Value, json};
@@ -86,7 +86,7 @@ impl Product {
     }
 
     fn for_tier(&self, tier: &'static str) -> Self {
-        let mut table = Self { tier: Some(tier), ..self.clone() };
+        let mut table = Self { tier: Some(tier), base_document: OnceLock::new(), ..self.clone() };
         for setting in std::mem::take(&mut table.service_settings) {
             table.not_modelled.retain(|name| *name != setting.name && !setting.aliases.contains(name));
             match table.settings.iter_mut().find(|own| own.name == setting.name) {
