@@ -120,3 +120,10 @@ fn every_dependency_is_justified() {
     }
     assert_none(&violations);
 }
+
+#[test]
+fn the_systems_use_no_debug_assertions() {
+    let files = crate::source::files("crates/systems/src", &["rs"]).filter(|file| read(file).contains("debug_assert"));
+    let fix = |file: std::path::PathBuf| format!("{}: the tests wouldn't run it: use cfg(checked)", relative(&file));
+    assert_none(&files.map(fix).collect::<Vec<_>>());
+}

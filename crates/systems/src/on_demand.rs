@@ -12,7 +12,7 @@ pub const IS_SPLIT: bool =
     cfg!(target_arch = "wasm32") && matches!(option_env!("HALAB_SPLIT"), Some(value) if !value.is_empty());
 
 /// Whether tests can call [`withhold`].
-const CAN_WITHHOLD: bool = cfg!(debug_assertions) && !IS_SPLIT;
+const CAN_WITHHOLD: bool = cfg!(checked) && !IS_SPLIT;
 
 thread_local! {
     /// The modules that have been installed since [`withhold`].
@@ -20,7 +20,7 @@ thread_local! {
 }
 
 /// Makes this thread act like a page that has only its main module: a function panics until it is installed. This is for tests,
-/// and needs debug assertions.
+/// and needs `cfg(checked)`.
 pub fn withhold() {
     INSTALLED.set(Some(Vec::new()));
 }

@@ -572,8 +572,8 @@ impl MetricsRecorder {
 }
 
 impl Sink<Ha> for MetricsRecorder {
-    // With debug assertions, an inlined copy would be unoptimized; see `event_loop`.
-    #[cfg_attr(not(debug_assertions), inline(always))]
+    // In the tests, an inlined copy would be unoptimized; see `event_loop`.
+    #[cfg_attr(not(checked), inline(always))]
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         self.now = at;
         match event {

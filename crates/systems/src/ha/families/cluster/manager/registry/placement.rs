@@ -44,7 +44,8 @@ impl Registry {
                 return;
             }
         }
-        debug_assert!(false, "placement does not converge");
+        #[cfg(checked)]
+        panic!("placement does not converge");
     }
 
     /// Whether a worker is registered.

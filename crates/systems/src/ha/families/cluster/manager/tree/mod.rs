@@ -237,7 +237,7 @@ impl Tree {
                 let _exists = tree.apply(at, *session, create_parent);
                 tree.apply(at, *session, create_candidate).map(|_| ())
             });
-            debug_assert!(created.is_ok(), "there is room for all workers");
+            assert!(created.is_ok() || !cfg!(checked), "there is room for all workers");
         }
         Rc::new(tree)
     }
