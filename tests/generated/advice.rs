@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use crate::description::Description;
 use crate::generator::generate;
 use crate::naive::Log;
-use crate::search::{Findings, check_seeds, save, search};
+use crate::search::{Findings, check_seeds, save, search_slowly};
 
 const VALID: &str = "an offered change is a valid scenario";
 const HELPS: &str = "an offered change helps";
@@ -27,7 +27,7 @@ const DISTINCT: &str = "at most 20 changes are tried, each with its own name and
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_outages_get_advice_that_helps() {
-    search(26, generate, check, &[VALID, HELPS, REPEATS, DISTINCT, KEEPS]);
+    search_slowly(26, generate, check, &[VALID, HELPS, REPEATS, DISTINCT, KEEPS]);
 }
 
 /// In this seed, the users stop sending during the outage.

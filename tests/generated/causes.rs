@@ -2,6 +2,7 @@
 //!
 //! The expected answer comes from the table of systems, and not from a replay.
 
+use std::collections::BTreeMap;
 use std::sync::Mutex;
 
 use ha_lab_engine::causes::{Harm, HarmKind, Repair};
@@ -13,6 +14,12 @@ use ha_lab_text::Lang;
 use ha_lab_view::analysis::why::Answer;
 
 use crate::naive::{Log, SECOND};
+
+use crate::known_failures::KNOWN_FAILURES;
+use crate::search::Surprises;
+
+const FOUND: &str = "the planted causes are found";
+const REPAIRED: &str = "the offered repairs work";
 
 /// A system, and what is known about its faults.
 struct System {
@@ -55,8 +62,15 @@ const MANAGED: System = System {
     tolerated: &["kill C", "kill M3"],
     ..STANDBYS
 };
+const MASTERS: System = System {
+    yaml: "database: multi-master",
+    single: &["bad_release"],
+    pairs: &[["kill B", "kill A"], ["freeze A", "power_loss B"]],
+    tolerated: &["slow_disk B 5x"],
+    ..STANDBYS
+};
 
-const SYSTEMS: [System; 14] = [
+const SYSTEMS: [System; 17] = [
     STANDBYS,
     ENSEMBLE,
     MANAGED,
@@ -131,6 +145,9 @@ const SYSTEMS: [System; 14] = [
         tolerated: &["freeze B"],
         harmless: &["slow B 2x", "clock_rate B 1%", "read x", "slow_disk B 2x"],
     },
+    MASTERS,
+    System { yaml: "database: mysql-dual-master\nkeepalived: on", ..MASTERS },
+    System { yaml: "database: leaderless", tolerated: &["kill C", "freeze B"], ..MASTERS },
 ];
 
 struct Case {
@@ -243,17 +260,20 @@ fn check(case: &Case) -> [Result<(), String>; 2] {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_causes_are_found_and_their_repairs_work() {
-    let (all, wrong) = (sample_every(2, seeds(SYSTEMS.len() as u64)).collect::<Vec<_>>(), Mutex::new([0, 0]));
-    on_all_cores(all.clone(), |seed| {
+    let seeds: Vec<_> = sample_every(2, seeds(SYSTEMS.len() as u64)).collect();
+    let violations = Mutex::new([BTreeMap::new(), BTreeMap::new()]);
+    on_all_cores(&seeds, |&seed| {
         let case = generate(seed);
-        for (index, error) in
-            check(&case).into_iter().enumerate().filter_map(|(index, result)| Some((index, result.err()?)))
-        {
-            println!("HALAB_SEED={seed}, {:?}: {error}\n  {:?}", case.system.yaml, case.events);
-            wrong.lock().expect("the lock is not poisoned")[index] += 1;
+        let results = check(&case);
+        for (violations, result) in violations.lock().expect("the lock is not poisoned").iter_mut().zip(results) {
+            violations.extend(
+                result.err().map(|error| (seed, format!("{error}: {:?}, {:?}", case.system.yaml, case.events))),
+            );
         }
     });
-    let ([causes, repairs], cases) = (wrong.into_inner().expect("the lock is not poisoned"), all.len());
-    println!("of {cases} cases, {causes} have other causes, and {repairs} have wrong repairs");
-    assert!(100 * causes <= 5 * cases && repairs == 0);
+    let violations = violations.into_inner().expect("the lock is not poisoned");
+    for (rule, violations) in [FOUND, REPAIRED].into_iter().zip(violations) {
+        let Surprises { new, passing } = Surprises::of(KNOWN_FAILURES, rule, &seeds, &violations);
+        assert!(new.is_empty() && passing.is_empty(), "{rule}: fails for {new:?}, and no longer for {passing:?}");
+    }
 }

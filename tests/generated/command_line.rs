@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::description::Description;
 use crate::generator::generate;
-use crate::search::{Findings, check_seeds, save, search};
+use crate::search::{Findings, check_seeds, save, search_slowly};
 
 const JSON: &str = "the page has the numbers of halab run --json";
 const TEXT: &str = "halab run prints the availability as the page does";
@@ -22,7 +22,7 @@ const SHOW: &str = "halab show prints the same scenario";
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_runs_are_the_same_on_the_page_and_the_command_line() {
-    search(26, generate, check, &[JSON, TEXT, SHOW]);
+    search_slowly(26, generate, check, &[JSON, TEXT, SHOW]);
 }
 
 #[test]

@@ -12,7 +12,7 @@ use ha_lab_view::stage::{Paths, Traffic, View};
 
 use crate::description::Description;
 use crate::generator::generate;
-use crate::search::{Findings, search};
+use crate::search::{Findings, search_slowly};
 
 const WIDTHS: [f64; 3] = [343.0, 640.0, 1_000.0];
 const CHOICES: usize = 6;
@@ -27,7 +27,7 @@ const SUBJECT: &str = "a highlighted machine has its own card, inside the pictur
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_drawings_leave_a_whole_picture() {
-    search(52, generate, check, &[SIZE, SCALE, HIDDEN, CARDS, WIRES, SUBJECT]);
+    search_slowly(52, generate, check, &[SIZE, SCALE, HIDDEN, CARDS, WIRES, SUBJECT]);
 }
 
 /// Returns the scenario with a random choice of what is drawn, and a machine that remains.

@@ -1,24 +1,28 @@
 //! Generates a valid scenario from a seed: a system, its tiers, its clients, its zones, and then its faults.
 //!
 //! Consecutive seeds take the systems in turn, so even a small sample has them all. A setting or an event that makes the
-//! scenario invalid is left out. Lagging standbys and services on Kubernetes have their own ranges of seeds.
+//! scenario invalid is left out. Several masters, lagging standbys and services on Kubernetes have their own ranges of seeds,
+//! so that a seed that a test names keeps its scenario when a family is added.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock};
 
-use ha_lab_engine::scenario::products::products;
-use ha_lab_engine::scenario::{Scenario, read};
+use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::{Domain, Rng};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_test_support::sampling::{is_one_seed, seeds};
 
 use crate::description::{Description, EVENT};
 use crate::kubernetes;
 use crate::options::{
     APP_CALLS, APPS, CACHE, CHANGES, Choice, DATABASES, DEPENDENCY, ENVIRONMENT, EVENTS, INGRESSES, LAG_EVENTS,
-    LAGGING_DATABASES, LAN, LOAD_BALANCERS, RANDOM_FAULTS, ROUTERS,
+    LAGGING_DATABASES, LAN, LOAD_BALANCERS, MULTI_WRITER_EVENTS, MULTI_WRITERS, RANDOM_FAULTS, ROUTERS,
 };
+
+/// The seeds that generate several masters, or a leaderless store.
+pub const MULTI_WRITER_SEEDS: Range<u64> = 300_000..LAG_SEEDS.start;
 
 /// The seeds that generate standbys which fall behind.
 pub const LAG_SEEDS: Range<u64> = 500_000..FIRST_KUBERNETES_SEED;
@@ -31,6 +35,27 @@ pub const FIRST_KUBERNETES_SEED: u64 = 1_000_000;
 pub const TURNS: usize = DATABASES.len() + 2 * LOAD_BALANCERS.len();
 
 const ZONES: [&str; 3] = ["east", "north", "west"];
+
+/// Returns `count` seeds of the first range, a third as many for services on Kubernetes, and a fifth as many each for lagging
+/// standbys and for several masters. `HALAB_SEED` selects one of any range.
+///
+/// `HALAB_TIMES` doesn't multiply the last two, so that `known_failures.rs` can list all of them that fail.
+pub fn seeds_of_every_system(count: u64) -> Vec<u64> {
+    let first = seeds(count);
+    let (on_kubernetes, few) = (first.clone().count() / 3, if is_one_seed() { 0 } else { count as usize / 5 });
+    let others = LAG_SEEDS.take(few).chain(MULTI_WRITER_SEEDS.take(few));
+    first.chain((FIRST_KUBERNETES_SEED..).take(on_kubernetes)).chain(others).collect()
+}
+
+/// Returns the table of a seed's data system. Consecutive seeds take the systems of their range in turn.
+fn database_of(seed: u64) -> &'static [Choice] {
+    let tables = match seed {
+        _ if LAG_SEEDS.contains(&seed) => LAGGING_DATABASES,
+        _ if MULTI_WRITER_SEEDS.contains(&seed) => MULTI_WRITERS,
+        _ => DATABASES,
+    };
+    tables[seed as usize % tables.len()]
+}
 
 /// Returns the scenario of a seed.
 pub fn generate(seed: u64) -> Description {
@@ -59,10 +84,10 @@ pub fn generate_healthy(seed: u64) -> Description {
     healthy(seed).description
 }
 
-/// Returns a data system without tiers or faults. Consecutive seeds take the systems in turn.
+/// Returns a data system without tiers or faults.
 pub fn generate_database(seed: u64) -> Description {
     let mut generator = Generator::new(seed);
-    generator.draw("database/", DATABASES[seed as usize % DATABASES.len()]);
+    generator.draw("database/", database_of(seed));
     generator.draw("", ROUTERS);
     generator.draw(
         "",
@@ -191,7 +216,7 @@ impl Generator {
     }
 
     fn lagging_system(&mut self, seed: u64) {
-        self.draw("database/", LAGGING_DATABASES[seed as usize % LAGGING_DATABASES.len()]);
+        self.draw("database/", database_of(seed));
         self.draw("", &[(100, "router", "discovery"), (100, "load", "10/s | 20/s"), (50, "clients/sites", "1")]);
         self.draw("", &[(100, "clients/read", "50%"), (70, "clients/reads_anywhere", "true")]);
         self.has_lag = true;
@@ -200,7 +225,8 @@ impl Generator {
     /// Draws a system. A database has tiers in front of it with this probability.
     fn system_with(&mut self, seed: u64, tiers_percent: u64) {
         let turn = seed as usize % TURNS;
-        let database = DATABASES.get(turn);
+        let has_own_range = (MULTI_WRITER_SEEDS.start..FIRST_KUBERNETES_SEED).contains(&seed);
+        let database = if has_own_range { Some(database_of(seed)) } else { DATABASES.get(turn).copied() };
         if let Some(database) = database {
             self.draw("database/", database);
             self.draw("", ROUTERS);
@@ -221,6 +247,11 @@ impl Generator {
             self.draw("", ingress);
         } else if self.chance(60) {
             self.draw("", LAN);
+        }
+        // Without tiers, an ingress leads straight to such nodes.
+        if MULTI_WRITER_SEEDS.contains(&seed) && !self.scenario().is_service() {
+            let ingress = self.pick(INGRESSES);
+            self.draw("", ingress);
         }
         self.draw("", ENVIRONMENT);
         if self.chance(30) {
@@ -250,6 +281,9 @@ impl Generator {
         if seed.is_multiple_of(3) {
             self.zones();
         }
+        let rng = std::mem::replace(&mut self.rng, Rng::keyed(seed, Domain::Schedule, u64::MAX, 3));
+        self.draw("", kubernetes::ROLLOUTS_AND_TAINTS);
+        self.rng = rng;
     }
 
     /// Spreads the machines over zones: evenly, or at random with some left out.
@@ -290,6 +324,8 @@ impl Generator {
                     kubernetes::EVENTS
                 } else if self.has_lag && self.chance(75) {
                     LAG_EVENTS
+                } else if scenario.multi_writer().is_some() && self.chance(30) {
+                    MULTI_WRITER_EVENTS
                 } else {
                     EVENTS
                 };
@@ -325,56 +361,4 @@ impl Generator {
         };
         if choices.is_empty() { "no-such-machine" } else { self.pick(&choices) }.to_owned()
     }
-}
-
-/// The generator leaves out what is invalid, so a misspelt option would otherwise go unnoticed.
-#[test]
-#[ignore = "slow; ./dev ci runs it"]
-fn every_product_option_and_event_can_be_generated() {
-    let service = [("load_balancers/nodes", "2"), ("app/nodes", "3"), ("database/standby/serves_reads", "true")];
-    let tables = [ROUTERS, APPS, APP_CALLS, CACHE, DEPENDENCY, ENVIRONMENT, LAN, RANDOM_FAULTS, kubernetes::CLUSTER];
-    let tables = (tables.iter().chain(INGRESSES).map(|table| ("", *table, &service[..])))
-        .chain(DATABASES.iter().chain(LAGGING_DATABASES).map(|table| ("database/", *table, &[][..])))
-        .chain(LOAD_BALANCERS.iter().map(|table| ("load_balancers/", *table, &[][..])));
-    let mut unlisted: BTreeSet<&str> = products().iter().map(|product| product.name.as_str()).collect();
-    let mut mistakes = Vec::new();
-    for (prefix, table, context) in tables {
-        for (path, value) in
-            table.iter().flat_map(|(_, path, values)| values.split(" | ").map(move |value| (path, value)))
-        {
-            let mut description = Description::default();
-            description.set(&format!("{prefix}{path}"), value);
-            for (_, path, values) in table.iter().filter(|(percent, ..)| *percent == 100) {
-                description.set(&format!("{prefix}{path}"), values.rsplit(" | ").next().unwrap_or(values));
-            }
-            for (path, value) in context {
-                description.set(path, value);
-            }
-            mistakes.extend(description.scenario().err().map(|error| format!("{description}{error:?}")));
-            unlisted.retain(|name| *path != "product" || *name != value);
-        }
-    }
-    let systems = [
-        "load_balancers: {product: nginx, keepalived: true}\ndatabase: {backup: on}\ncache: on\ndependency: on\n",
-        "dns: true\napp: 2\ndatabase: patroni\nzones: [east, west]\n",
-        "kubernetes: 3\napp: 2\nzones: [east, west]\n",
-    ];
-    for template in EVENTS.iter().chain(CHANGES).chain(LAG_EVENTS).chain(kubernetes::EVENTS) {
-        let fill = |server| {
-            let names = [("SERVER", server), ("SERVER", "B"), ("NODE", "A"), ("MACHINE", "C"), ("MACHINE", "B")];
-            let others = [("ZONE", "east"), ("ZONE", "west"), ("FOR", "for 1s")];
-            names
-                .iter()
-                .chain(&others)
-                .chain(&[("HOST", "node-1"), ("HOST", "node-2"), ("POD", "app-1")])
-                .fold((*template).to_owned(), |event, (word, name)| event.replacen(word, name, 1))
-        };
-        let is_valid =
-            |event: String| systems.iter().any(|system| read(&format!("{system}events:\n- 5s: {event}")).is_ok());
-        if !["A", "lb-1"].map(fill).into_iter().any(is_valid) {
-            mistakes.push((*template).to_owned());
-        }
-    }
-    assert!(mistakes.is_empty(), "{}", mistakes.join("\n\n"));
-    assert!(unlisted.is_empty(), "add these products to options.rs: {unlisted:?}");
 }

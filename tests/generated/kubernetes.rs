@@ -51,6 +51,10 @@ pub const CLUSTER: &[Choice] = &[
     ),
 ];
 
+/// Options that are drawn last, with random numbers of their own, so that the seeds that tests name keep their other settings.
+pub const ROLLOUTS_AND_TAINTS: &[Choice] =
+    &[(20, "app/progressDeadlineSeconds", "10"), (10, "app/topologySpread", "{honorTaints: true}")];
+
 /// The events, as in [`crate::options::EVENTS`]. `HOST` becomes the name of a Kubernetes node, and `POD` that of a pod.
 pub const EVENTS: &[&str] = &[
     "kill HOST FOR",

@@ -8,9 +8,9 @@ use std::ops::{Range, RangeInclusive};
 
 use ha_lab_engine::scenario::{Run, Scenario};
 use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Sink, Status};
-use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::{Command, OpKind};
 use ha_lab_systems::ha::note::{Note, Outcome};
+use ha_lab_systems::ha::{Ha, own_value};
 
 pub const SECOND: Micros = 1_000_000;
 const SLICE_US: Micros = 100_000;
@@ -99,6 +99,8 @@ pub struct Log {
 impl Sink<Ha> for Log {
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         match *event {
+            // Operations on `x` are no part of the load.
+            Event::Note { note: Note::Issued { key: own_value::KEY, .. }, .. } => {}
             Event::Note { machine, note: Note::Issued { id, kind, .. }, .. } => {
                 self.in_flight.insert((machine, id.is_probe, id.ordinal), self.requests.len());
                 let (is_probe, is_read) = (id.is_probe, kind == OpKind::Read);

@@ -11,14 +11,13 @@ use ha_lab_engine::causes::{CausalAction, Harm, HarmKind};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_test_support::sampling::seeds;
 use ha_lab_text::Lang;
 use ha_lab_view::analysis::why::{Answer, AnswerSearch};
 
 use crate::description::{Description, EVENT};
-use crate::generator::{FIRST_KUBERNETES_SEED, generate_many_faults};
+use crate::generator::generate_many_faults;
 use crate::naive::{Log, SECOND};
-use crate::search::{Findings, check_share};
+use crate::search::{Findings, search_seeds};
 
 const ENOUGH: &str = "the causes alone keep the downtime";
 const NEEDED: &str = "the causes do less without any one of them";
@@ -29,10 +28,7 @@ const SHORT: &str = "the first line has at most two sentences";
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_causes_agree_with_deleting_events_from_the_file() {
-    let mut seeds: Vec<_> = seeds(26).collect();
-    seeds.extend((FIRST_KUBERNETES_SEED..).take(seeds.len() / 4));
-    let rules: &[&str] = if seeds.len() == 1 { &[] } else { &[ENOUGH, NEEDED, COMPLETE, EVIDENCE, SHORT] };
-    check_share(95, &seeds, generate_many_faults, check, rules);
+    search_seeds(26, generate_many_faults, check, &[ENOUGH, NEEDED, COMPLETE, EVIDENCE, SHORT]);
 }
 
 /// The runs of a file with only some of its events. An event is known by its time.

@@ -329,6 +329,7 @@ pub const LAGGING_DATABASES: &[&[Choice]] = &[
         (25, "replication/durability", "applied"),
         (30, "decision", "alone | {operator: {reaction_lo: 2s, reaction_hi: 5s}}"),
         (25, "log_writes", "10"),
+        (20, "sync_interval_writes", "10"),
         (20, "copy", "2s"),
         (100, "standby/serves_reads", "true"),
     ],
@@ -341,6 +342,9 @@ pub const LAGGING_DATABASES: &[&[Choice]] = &[
         (40, "recovery_min_apply_delay", "[0s, 3s, 0s]"),
         (40, "synchronous_mode", "on"),
         (40, "synchronous_commit", "remote_apply | remote_write | local"),
+        (100, "use_slots", "true | false"),
+        (50, "wal_keep_size", "16MB"),
+        (30, "maximum_lag_on_failover", "0 | 16384"),
         (100, "standby/serves_reads", "true"),
     ],
     &[
@@ -368,7 +372,12 @@ pub const LAGGING_DATABASES: &[&[Choice]] = &[
         (100, "down-after-milliseconds", "3000"),
         (100, "repl-backlog-size", "16kb | 64kb"),
         (60, "decision/sentinels/full_sync/transfer", "1s | 5s"),
-        (40, "client-output-buffer-limit", "replica 16kb 0 0"),
+        (40, "client-output-buffer-limit", "replica 16kb 0 0 | replica 0 16kb 2"),
+        (30, "repl-diskless-sync-delay", "0 | 2"),
+        (20, "repl-timeout", "5"),
+        (100, "appendonly", "no | no | yes"),
+        (30, "appendfsync", "always | no"),
+        (20, "save", "5 1"),
     ],
 ];
 
@@ -385,4 +394,46 @@ pub const LAG_EVENTS: &[&str] = &[
     "isolate NODE FOR",
     "switchover",
     "promote NODE",
+];
+
+/// The systems in which any node takes writes. The paths are below `database`.
+pub const MULTI_WRITERS: &[&[Choice]] = &[
+    &[
+        (100, "product", "multi-master"),
+        (60, "nodes", "3 | 4"),
+        (75, "conflicts", "apply_on_arrival | keep_both | merge"),
+    ],
+    &[
+        (100, "product", "mysql-dual-master"),
+        (50, "auto_increment_increment", "2"),
+        (50, "auto_increment_offset", "[1, 2]"),
+        (30, "binlog_format", "statement"),
+        (30, "replica_exec_mode", "idempotent"),
+        (80, "replica_net_timeout", "2s | 5s"),
+        (80, "source_connect_retry", "1s | 3s"),
+        (20, "source_retry_count", "2"),
+    ],
+    &[
+        (100, "product", "leaderless"),
+        (100, "nodes", "3 | 4 | 5"),
+        (20, "n", "2"),
+        (50, "w", "1 | 3"),
+        (50, "r", "1 | 3"),
+        (30, "conflicts", "keep_both"),
+        (30, "read_repair", "false"),
+        (40, "sloppy", "true"),
+        (40, "anti_entropy", "5s"),
+    ],
+];
+
+/// The operations on such systems, which add to [`EVENTS`].
+pub const MULTI_WRITER_EVENTS: &[&str] = &[
+    "write x on NODE",
+    "read x on NODE",
+    "add 5 to x on NODE",
+    "insert on NODE",
+    "skip on NODE",
+    "kill mysqld on NODE FOR",
+    "cut NODE MACHINE FOR",
+    "isolate NODE FOR",
 ];

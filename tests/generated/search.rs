@@ -7,10 +7,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
+use ha_lab_test_support::sampling::{is_one_seed, on_all_cores, sample_every, sample_or};
 
 use crate::description::Description;
-use crate::generator::{FIRST_KUBERNETES_SEED, LAG_SEEDS, TURNS};
+use crate::generator::{FIRST_KUBERNETES_SEED, TURNS, seeds_of_every_system};
+use crate::known_failures::{KNOWN_FAILURES, KnownFailure};
 
 /// The most scenarios that are tried to shrink one failure.
 const MAX_SHRINK_ATTEMPTS: usize = 150;
@@ -58,36 +59,26 @@ pub fn search(count: u64, generate: fn(u64) -> Description, check: Check, rules:
     search_seeds(sample_or(TURNS as u64, count), generate, check, rules);
 }
 
-/// Calls [`check_seeds`] with `count` seeds, a third as many for services on Kubernetes, and a fifth for lagging standbys.
-pub fn search_seeds(count: u64, generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
-    let mut seeds: Vec<_> = seeds(count).collect();
-    // `HALAB_SEED` selects one scenario, to which not every rule applies.
-    let rules = if seeds.len() == 1 { &[] } else { rules };
-    let count = seeds.len();
-    seeds.extend((FIRST_KUBERNETES_SEED..).take(count / 3).chain(LAG_SEEDS.take(count / 5)));
-    check_seeds(&seeds, generate, check, rules);
+/// Like [`search`], for a slow check. Its sample is every third seed of the usual one, which still has every range of seeds.
+pub fn search_slowly(count: u64, generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
+    let seeds = seeds_of_every_system(sample_or(TURNS as u64, count));
+    check_seeds(&sample_every(3, seeds).collect::<Vec<_>>(), generate, check, rules);
 }
 
-/// Checks the scenarios of some seeds, and panics with a shrunk scenario for each rule that failed.
+/// Calls [`check_seeds`] with [`seeds_of_every_system`].
+pub fn search_seeds(count: u64, generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
+    check_seeds(&seeds_of_every_system(count), generate, check, rules);
+}
+
+/// Checks the scenarios of some seeds, and panics with a shrunk scenario for each rule that failed, unless [`KNOWN_FAILURES`]
+/// lists the seed.
 ///
 /// `rules` have to apply to at least one scenario, so that a premise can't switch a rule off unnoticed.
 pub fn check_seeds(seeds: &[u64], generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
-    check_share(100, seeds, generate, check, rules);
+    check_except(KNOWN_FAILURES, seeds, generate, check, rules);
 }
 
-/// Like [`check_seeds`], but each rule has to hold in only `percent` of the scenarios to which it applies. No scenario may panic.
-pub fn check_share(percent: usize, seeds: &[u64], generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
-    check_shares(&|_| percent, seeds, generate, check, rules);
-}
-
-/// Like [`check_share`], with a percentage for each rule.
-pub fn check_shares(
-    percent: &dyn Fn(&str) -> usize,
-    seeds: &[u64],
-    generate: fn(u64) -> Description,
-    check: Check,
-    rules: &[&str],
-) {
+fn check_except(known: &[KnownFailure], seeds: &[u64], generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
     let results = Mutex::new(BTreeMap::<&str, (Vec<u64>, BTreeMap<u64, String>)>::new());
     on_all_cores(seeds, |&seed| {
         for (rule, violation) in Findings::of(&generate(seed), check).0 {
@@ -106,15 +97,12 @@ pub fn check_shares(
             violations.len(),
             applied.len()
         );
-        for (seed, details) in violations {
-            println!("  seed {seed}: {details}");
+        let Surprises { new, passing } = Surprises::of(known, rule, seeds, violations);
+        if !passing.is_empty() {
+            let _ = writeln!(report, "\n{rule}: remove these seeds from known_failures.rs: {passing:?}");
         }
-    }
-    for (rule, (applied, violations)) in &results {
-        if *rule != NO_PANIC && 100 * violations.len() <= (100 - percent(rule)) * applied.len() {
-            continue;
-        }
-        if let Some((seed, details)) = violations.first_key_value() {
+        if let Some(seed) = new.first() {
+            let details = &violations[seed];
             let (small, details) = shrink(generate(*seed), details.clone(), check, rule);
             let path = save(&small, &rule.replace(|letter: char| !letter.is_ascii_alphanumeric(), "-"));
             let _ =
@@ -123,7 +111,31 @@ pub fn check_shares(
     }
     assert!(report.is_empty(), "{report}");
     let unused: Vec<_> = rules.iter().filter(|rule| !results.contains_key(**rule)).collect();
-    assert!(unused.is_empty(), "these rules applied to no scenario: {unused:?}");
+    // `HALAB_SEED` selects one scenario, to which not every rule applies.
+    assert!(unused.is_empty() || is_one_seed(), "these rules applied to no scenario: {unused:?}");
+}
+
+/// The seeds for which a rule's result isn't what the known failures say.
+pub struct Surprises {
+    /// The seeds that violate the rule, and aren't listed.
+    pub new: Vec<u64>,
+    /// The listed seeds that don't violate it.
+    pub passing: Vec<u64>,
+}
+
+impl Surprises {
+    /// Compares the violations of a rule among `seeds` with the known ones, and prints them.
+    pub fn of(known: &[KnownFailure], rule: &str, seeds: &[u64], violations: &BTreeMap<u64, String>) -> Self {
+        let cause = |seed: &u64| known.iter().find(|it| it.rule == rule && it.seeds.contains(seed)).map(|it| it.cause);
+        for (seed, details) in violations {
+            println!("  seed {seed}, {}: {rule}: {details}", cause(seed).unwrap_or("NEW"));
+        }
+        let is_passing = |seed: &u64| cause(seed).is_some() && !violations.contains_key(seed);
+        Self {
+            new: violations.keys().copied().filter(|seed| cause(seed).is_none()).collect(),
+            passing: seeds.iter().copied().filter(is_passing).collect(),
+        }
+    }
 }
 
 /// Panics unless each of the exempt `seeds` still violates one of `rules` in `strict`, the check without its exemptions.
@@ -189,14 +201,15 @@ fn the_exemption_of_a_generated_seed_fails_unless_its_rule_is_violated() {
 }
 
 #[test]
-#[should_panic(expected = "applies once")]
-fn generated_scenarios_to_which_a_rule_does_not_apply_are_no_passes() {
+fn a_generated_failure_passes_only_while_it_is_listed_and_fails() {
+    const RULE: &str = "the seed is even";
     let generate =
         |seed| Description { settings: vec![("database".into(), "3".into()), ("seed".into(), format!("{seed}"))] };
-    let check: Check = |_, scenario, findings| {
-        if scenario.seed == 3 {
-            findings.require("applies once", false, String::new);
-        }
+    let check: Check = |_, scenario, findings| findings.require(RULE, scenario.seed % 2 == 0, String::new);
+    let passes = |rule, seeds| {
+        let known = [KnownFailure { rule, cause: "it is odd", seeds }];
+        catch_unwind(|| check_except(&known, &[0, 1, 2, 3], generate, check, &[RULE])).is_ok()
     };
-    check_share(50, &[0, 1, 2, 3], generate, check, &[]);
+    assert!(passes(RULE, &[1, 3]));
+    assert!(!passes(RULE, &[1]) && !passes(RULE, &[1, 2, 3]) && !passes("another rule", &[1, 3]));
 }

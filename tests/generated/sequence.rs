@@ -294,7 +294,9 @@ fn has_its_numbers(player: &Player, trace: &Trace, arrow: &Arrow, label: &str) -
         }),
         _ => epoch == brief.epoch,
     };
-    numbers_after(label, "x = ").into_iter().all(is_value)
+    // After an `add`, a value is a sum, and no longer the number of a write.
+    let has_sums = player.scenario().faults.scheduled.iter().any(|event| matches!(event.action, Action::Add { .. }));
+    (has_sums || numbers_after(label, "x = ").into_iter().all(is_value))
         && ["epoch ", "term ", "token "].iter().flat_map(|word| numbers_after(label, word)).all(is_epoch)
 }
 

@@ -21,7 +21,7 @@ use ha_lab_engine::explain::chain::Chain;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Preset, Scenario, preset, read};
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_test_support::sampling::{on_all_cores, seeds};
+use ha_lab_test_support::sampling::{is_one_seed, on_all_cores};
 use ha_lab_text::playback::caption::Caption;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::playback::narration::Narration;
@@ -30,10 +30,9 @@ use self::facts::{Facts, Trace};
 use self::judge::{Judge, Sentence};
 use self::verdict::{Verdict, checked_rules};
 use crate::description::Description;
-use crate::generator::FIRST_KUBERNETES_SEED;
 use crate::naive::SECOND;
-use crate::search::{Findings, check_share};
-use crate::waits::{MIN_PERCENT, service_with_faults, with_faults};
+use crate::search::{Findings, check_seeds};
+use crate::waits::{database_seeds, service_seeds, service_with_faults, with_faults};
 
 /// The time between two captions. It doesn't divide the usual intervals.
 const STEP_US: usize = 930_000;
@@ -72,12 +71,10 @@ static VERDICTS: Mutex<BTreeMap<(Verdict, &str), usize>> = Mutex::new(BTreeMap::
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_sentences_have_their_premises() {
-    // `HALAB_SEED` selects one scenario, to which not every rule applies.
-    let is_one_seed = seeds(52).count() == 1;
     std::thread::scope(|scope| {
-        scope.spawn(|| check_databases(is_one_seed));
-        scope.spawn(|| check_services(is_one_seed));
-        if !is_one_seed {
+        scope.spawn(check_databases);
+        scope.spawn(check_services);
+        if !is_one_seed() {
             scope.spawn(check_built_in_scenarios);
         }
     });
@@ -95,32 +92,23 @@ fn generated_sentences_have_their_premises() {
     let with_true_sentence = planted::require_verdict(true_sentences::TRUE_SENTENCES, Verdict::Holds);
     unseen.retain(|name| !with_true_sentence.contains(name));
     assert!(
-        is_one_seed || unseen.is_empty(),
+        is_one_seed() || unseen.is_empty(),
         "these rules never hold; add a true sentence to true_sentences.rs: {unseen:#?}"
     );
 }
 
-fn check_databases(is_one_seed: bool) {
+fn check_databases() {
     let rules = [
         "this many voters are up",
         "they have this fault",
         "a side has this many votes",
         "a mark names whom it happened to",
     ];
-    check_share(
-        MIN_PERCENT,
-        &seeds(52).collect::<Vec<_>>(),
-        with_faults,
-        check,
-        if is_one_seed { &[] } else { &rules },
-    );
+    check_seeds(&database_seeds(52), with_faults, check, &rules);
 }
 
-fn check_services(is_one_seed: bool) {
-    let mut seeds: Vec<_> = seeds(27).collect();
-    let rules: &[&str] = if is_one_seed { &[] } else { &["they still send requests to it"] };
-    seeds.extend(seeds[..seeds.len() / 3].iter().map(|seed| FIRST_KUBERNETES_SEED + seed).collect::<Vec<_>>());
-    check_share(MIN_PERCENT, &seeds, service_with_faults, check, rules);
+fn check_services() {
+    check_seeds(&service_seeds(27), service_with_faults, check, &["they still send requests to it"]);
 }
 
 fn check_built_in_scenarios() {

@@ -60,6 +60,12 @@ app: 2
 zones: [[lb-1, app-1], [lb-2, app-2]]
 load: 2/s
 events: [1s: isolate zone-1, 1s: move traffic to zone-2]";
+const CUT_ZONES: &str =
+    "load_balancers: 2\napp: 2\nzones: [[lb-1, app-1], [lb-2, app-2]]\nevents: [1s: cut zone-1 zone-2]";
+const DEAD_DEPENDENCY: &str =
+    "app: 2\ndatabase: 1\ndependency: {share: 100%}\nload: 20/s\nevents: [1s: kill dependency]";
+const UNPROBED_ROLLOUT: &str =
+    "kubernetes: {nodes: 3}\napp: {replicas: 3, startup: 9s}\nload: 2/s\nevents: [1s: rollout]";
 const BROKEN_PROGRAM: &str =
     "database:\n  nodes: 2\n  script: |\n    fn on_tick() { if me == \"B\" { this.a.b.c(); } }";
 const REFUSING_PROGRAM: &str = "database:\n  nodes: 2\n  script: |\n    fn may_serve() { false }";
@@ -99,6 +105,9 @@ pub const TRUE_SENTENCES: &[Row] = &[
     ("database: {product: kafka, replication.factor: 1}", 3_000, |layout| sentences![(layout.data[1], Holdback::NoReplica)]),
     ("database: {product: patroni}", 9_000, |layout| sentences![(layout.data[1], Holdback::Renewed(layout.data[0]))]),
     (ISOLATED_ZONE, 12_000, |_| sentences![C::ZonesCutOff { zones: vec![0], is_minority: false }, C::TrafficMoved(1)]),
+    (CUT_ZONES, 5_000, |_| sentences![C::ZonesCut { zones: [0, 1], minority: [false; 2] }]),
+    (DEAD_DEPENDENCY, 5_000, |_| sentences![C::DependencyFails, P::Dependency]),
+    (UNPROBED_ROLLOUT, 4_000, |_| sentences![K::ReadyTooEarly]),
     (POD_EVICTION, 6_500, |_| sentences![P::Toleration]),
     (POD_EVICTION, 11_000, |layout| sentences![K::Starting(Some(node(layout, 0)))]),
     (POD_EVICTION, 20_000, |layout| sentences![K::Replaced(node(layout, 0))]),

@@ -1,7 +1,7 @@
 //! Treats each chain of waits as a prediction, and checks it by running a copy forward. The checks know no protocol.
 
 mod cases;
-mod rules;
+pub mod rules;
 mod trial;
 mod wrong;
 
@@ -10,18 +10,19 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::{Domain, Micros, Origin, Rng, SimTime};
 use ha_lab_systems::ha::Part;
+use ha_lab_test_support::sampling::{is_one_seed, sample_or};
 
 use self::rules::{COUNTDOWN, EXISTS, LOAD, MATTERS, Moment, NAMED, OTHERS, REAL, STUCK, TIMER_ENDS};
 use self::trial::Trial;
 use crate::description::{Description, EVENT};
-use crate::generator::{FIRST_KUBERNETES_SEED, generate_database, generate_service, machines};
+use crate::generator::{FIRST_KUBERNETES_SEED, generate_database, generate_service, machines, seeds_of_every_system};
 use crate::naive::SECOND;
-use crate::search::{Findings, check_shares};
+use crate::search::{Findings, check_seeds};
 
 /// The rules that have to apply to some database. In services, [`LOAD`] has to as well.
 const RULES: &[&str] = &[EXISTS, REAL, TIMER_ENDS, COUNTDOWN, STUCK, NAMED, OTHERS, MATTERS];
-/// Each rule has to hold in this share of the scenarios to which it applies. Races make a few predictions miss.
-pub const MIN_PERCENT: usize = 95;
+/// Added to the seeds of services, so that a known failure's seed names one scenario. It keeps them in their ranges.
+const SERVICE_OFFSET: u64 = 100_000;
 /// How long after each fault the chains are checked, unless the next fault comes first.
 const MOMENTS_US: [Micros; 4] = [700_000, 4 * SECOND, 13 * SECOND, 45 * SECOND];
 
@@ -73,22 +74,24 @@ const FAULTS_OF_SERVICES: &[&str] = &[
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_chains_predict_what_writes_wait_for() {
-    let seeds: Vec<_> = ha_lab_test_support::sampling::seeds(52).collect();
-    check_shares(&min_percent, &seeds, with_faults, check, if seeds.len() == 1 { &[] } else { RULES });
+    check_seeds(&database_seeds(sample_or(20, 52)), with_faults, check, RULES);
 }
 
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn generated_chains_predict_what_requests_wait_for_in_a_service() {
-    let mut seeds: Vec<_> = ha_lab_test_support::sampling::seeds(39).collect();
-    let rules: &[&str] = if seeds.len() == 1 { &[] } else { &[RULES, &[LOAD]].concat() };
-    seeds.extend(seeds[..seeds.len() / 3].iter().map(|seed| FIRST_KUBERNETES_SEED + seed).collect::<Vec<_>>());
-    check_shares(&min_percent, &seeds, service_with_faults, check, rules);
+    check_seeds(&service_seeds(sample_or(26, 39)), service_with_faults, check, &[RULES, &[LOAD]].concat());
 }
 
-/// Returns a rule's threshold. A chain can name a fault whose repair wouldn't help, as `docs/contributing/fidelity.md` says.
-fn min_percent(rule: &str) -> usize {
-    if rule == MATTERS { 80 } else { MIN_PERCENT }
+/// Returns seeds for [`with_faults`].
+pub fn database_seeds(count: u64) -> Vec<u64> {
+    seeds_of_every_system(count).into_iter().filter(|seed| *seed < FIRST_KUBERNETES_SEED).collect()
+}
+
+/// Returns seeds for [`service_with_faults`].
+pub fn service_seeds(count: u64) -> Vec<u64> {
+    let offset = if is_one_seed() { 0 } else { SERVICE_OFFSET };
+    seeds_of_every_system(count).into_iter().map(|seed| seed + offset).collect()
 }
 
 /// Returns a seed's data system with faults. The first one hits the first master.

@@ -20,6 +20,11 @@ pub fn is_full_size() -> bool {
     number("HALAB_TIMES").is_some()
 }
 
+/// Whether `HALAB_SEED` selects a single seed.
+pub fn is_one_seed() -> bool {
+    number("HALAB_SEED").is_some()
+}
+
 /// Returns `full` if tests run at full size, and `sample` otherwise.
 pub fn sample_or<T>(sample: T, full: T) -> T {
     if is_full_size() { full } else { sample }

@@ -79,7 +79,7 @@ pub fn rules_out(action: &Action, config: &Config) -> Option<FamilyRule> {
 pub(crate) const NO_ROLES: Rule = Rule::Family(FamilyRule::MultiWriter(multi_writer::WriterRule::HasNoRoles));
 
 /// The names that `product` accepts besides those of the products' tables.
-pub(crate) const PRODUCTS: [&str; 3] = multi_writer::yaml::PRODUCTS;
+pub const PRODUCTS: [&str; 3] = multi_writer::yaml::PRODUCTS;
 
 /// A function that compiles a key of the YAML form. It returns `None` if the key's whole value is invalid.
 type Compile = fn(&mut Compiler, &Entry) -> Option<()>;
