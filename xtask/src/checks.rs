@@ -1,13 +1,12 @@
 //! `test`, `ci`, `check` and `lint`: the checks, and which command runs which of them.
 
-use std::process::Command;
-
 use anyhow::{Result, bail};
 
 use crate::bench::SIMCORE;
 use crate::cmd::{Run as _, cmd, program};
 use crate::e2e::{self, Browser};
 use crate::steps::{self, OnFailure, Step};
+use crate::test_times::cargo_test;
 use crate::{UsageError, adapters, files, page, prove, size, system, tools};
 
 const STEPS: &[Step] = &[
@@ -118,12 +117,11 @@ fn clippy() -> Result<()> {
     cmd("cargo clippy --locked").args(SIMCORE).args(["--", "-D", "warnings"]).run()
 }
 
-/// Lints what runs in a browser: the libraries, the page's binaries, the determinism tests and the benchmark.
+/// Lints the page's binaries and their libraries. With the page's profile, the macros don't have to be compiled again.
 fn clippy_wasm() -> Result<()> {
-    cmd("cargo clippy --locked --target wasm32-unknown-unknown
-        --lib --bin app --bin worker --example determinism --example engine -- -D warnings")
-    .env("HALAB_SPLIT", "1")
-    .run()
+    cmd("cargo clippy --locked --target wasm32-unknown-unknown --profile page -p ha-lab-page -- -D warnings")
+        .env("HALAB_SPLIT", "1")
+        .run()
 }
 
 /// Applies the rules in `.oxlintrc.json`.
@@ -147,10 +145,6 @@ fn cargo_deny() -> Result<()> {
 fn compile() -> Result<()> {
     cargo_test("--no-run").run()?;
     page::Variant::RELEASE.compile("dev")
-}
-
-fn cargo_test(args: &str) -> Command {
-    cmd(&format!("cargo test --locked {args}"))
 }
 
 /// Runs the ignored native tests, except those that are left to `prove`.

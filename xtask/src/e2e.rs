@@ -7,6 +7,7 @@ use anyhow::{Result, ensure};
 
 use crate::cmd::{Run as _, cmd};
 use crate::paths::{self, DIST, var};
+use crate::test_times::cargo_test;
 use crate::{hosts, page, system, tools};
 
 /// The main tests, which also run in WebKit. Many others need what its driver lacks, such as touch input or media emulation.
@@ -53,7 +54,7 @@ pub fn screenshots(args: &[&str]) -> Result<()> {
 /// Prepares everything that the end-to-end tests need, and returns the command that runs them. `args` go to libtest.
 pub fn tests(browser: Browser, args: &[&str]) -> Result<Command> {
     ensure!(Path::new(DIST).join("index.html").exists(), "there is no page to test.\n  Build it with:  ./dev build");
-    let mut tests = cmd("cargo test --locked -p ha-lab-e2e -- --test-threads 3");
+    let mut tests = cargo_test("-p ha-lab-e2e --tests -- --test-threads 3");
     tests.args(args);
     if matches!(browser, Browser::Firefox) || var("HALAB_BROWSER").is_some_and(|name| name == "firefox") {
         system::require_firefox()?;

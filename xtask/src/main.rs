@@ -31,6 +31,7 @@ mod site;
 mod size;
 mod steps;
 mod system;
+mod test_times;
 mod tools;
 mod trunk;
 mod wasm_runner;
@@ -97,6 +98,9 @@ fn main() -> ExitCode {
 }
 
 fn run(args: &[&str]) -> Result<()> {
+    if let [test_times::SUBCOMMAND, program, args @ ..] = args {
+        return test_times::run(program, args);
+    }
     env::set_current_dir(paths::root())?;
     match args {
         ["serve", args @ ..] => serve::run(args),

@@ -1,4 +1,4 @@
-//! Runs a list of checks, and reports their times and the number of tests.
+//! Runs a list of checks, and reports their times, the slowest tests and the number of tests.
 //!
 //! Each step runs in a child process of xtask, so that its tests can be counted from its output.
 
@@ -12,6 +12,7 @@ use std::{env, thread};
 use anyhow::{Result, bail};
 
 use crate::cmd::Failed;
+use crate::test_times::{TestTime, slowest};
 
 /// The internal subcommand with which the child process runs one step.
 pub const SUBCOMMAND: &str = "run-step";
@@ -75,7 +76,7 @@ struct Outcome<'a> {
     step: &'a Step,
     seconds: u64,
     result: Result<()>,
-    tests: TestCounts,
+    tests: TestResults,
 }
 
 impl<'a> Session<'a> {
@@ -89,7 +90,7 @@ impl<'a> Session<'a> {
             if self.on_failure == OnFailure::Stop && outcomes().iter().any(|outcome| outcome.result.is_err()) {
                 return;
             }
-            let (start, mut tests) = (Instant::now(), TestCounts::default());
+            let (start, mut tests) = (Instant::now(), TestResults::default());
             let result = run_one(&self.xtask, step, output, &mut tests);
             outcomes().push(Outcome { step, seconds: start.elapsed().as_secs(), result, tests });
         }
@@ -108,7 +109,7 @@ impl<'a> Session<'a> {
     }
 }
 
-fn run_one(xtask: &Path, step: &Step, output: Output, tests: &mut TestCounts) -> Result<()> {
+fn run_one(xtask: &Path, step: &Step, output: Output, tests: &mut TestResults) -> Result<()> {
     let mut held = String::new();
     let mut print = |line: &str| match output {
         Output::LineByLine => println!("{line}"),
@@ -135,27 +136,36 @@ fn run_one(xtask: &Path, step: &Step, output: Output, tests: &mut TestCounts) ->
 }
 
 fn print_summary(outcomes: &[Outcome], total_seconds: u64) {
+    let slowest = slowest(outcomes.iter().flat_map(|outcome| outcome.tests.times.clone()).collect());
+    if !slowest.is_empty() {
+        println!("\nThe slowest tests:");
+    }
+    for TestTime { name, seconds } in slowest {
+        println!("{seconds:5.0} s  {name}");
+    }
     println!();
     for Outcome { step, seconds, result, .. } in outcomes {
         let note = if result.is_ok() { "" } else { " (FAILED)" };
         println!("{seconds:5} s  {:14} {}{note}", step.name, step.description);
     }
     println!("{total_seconds:5} s  in total\n");
-    let sum = |count: fn(&TestCounts) -> u64| outcomes.iter().map(|outcome| count(&outcome.tests)).sum::<u64>();
+    let sum = |count: fn(&TestResults) -> u64| outcomes.iter().map(|outcome| count(&outcome.tests)).sum::<u64>();
     let (passed, failed, ignored) = (sum(|tests| tests.passed), sum(|tests| tests.failed), sum(|tests| tests.ignored));
     println!("{passed} passed, {failed} failed, {ignored} skipped");
 }
 
 #[derive(Debug, Default, PartialEq)]
-struct TestCounts {
+struct TestResults {
     passed: u64,
     failed: u64,
     ignored: u64,
+    times: Vec<TestTime>,
 }
 
-impl TestCounts {
-    /// Adds the counts of a line such as `test result: ok. 5 passed; 0 failed; 1 ignored; …`, and ignores other lines.
+impl TestResults {
+    /// Adds the counts of a line such as `test result: ok. 5 passed; 0 failed; 1 ignored; …`, or a test's time.
     fn add_line(&mut self, line: &str) {
+        self.times.extend(TestTime::of_line(line));
         let Some(result) = line.strip_prefix("test result:") else { return };
         let mut numbers = result.split_whitespace().filter_map(|word| word.parse::<u64>().ok());
         for count in [&mut self.passed, &mut self.failed, &mut self.ignored] {
@@ -189,11 +199,11 @@ mod tests {
 
     #[test]
     fn the_result_lines_of_libtest_are_added_up() {
-        let mut counts = TestCounts::default();
+        let mut counts = TestResults::default();
         counts.add_line("running 6 tests");
         counts
             .add_line("test result: ok. 5 passed; 0 failed; 1 ignored; 0 measured; 9 filtered out; finished in 1.20s");
         counts.add_line("test result: FAILED. 10 passed; 2 failed; 3 ignored; 7 filtered out");
-        assert_eq!(counts, TestCounts { passed: 15, failed: 2, ignored: 4 });
+        assert_eq!(counts, TestResults { passed: 15, failed: 2, ignored: 4, times: Vec::new() });
     }
 }
