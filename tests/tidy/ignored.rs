@@ -1,4 +1,4 @@
-//! Checks that each ignored native test names the command that really runs it.
+//! Checks that each ignored test names the command that really runs it, and that CI runs the test that stands in for it.
 
 use crate::assert_none;
 use crate::source::{read, relative, rust_files};
@@ -23,4 +23,23 @@ fn ignored_tests_name_the_command_that_runs_them() {
         }
     }
     assert_none(&violations);
+}
+
+#[test]
+fn a_test_that_stands_in_for_a_browser_test_runs_in_ci() {
+    let (mut named, mut in_ci) = (Vec::new(), Vec::new());
+    for file in rust_files() {
+        let text = read(&file);
+        for test in text.split("#[test]\n").skip(1) {
+            let Some((attributes, rest)) = test.split_once("fn ") else { continue };
+            if let Some((_, name)) = attributes.split_once("CI runs ") {
+                named.extend(name.split('"').next().map(str::to_owned));
+            } else if !attributes.contains("./dev prove") {
+                in_ci.extend(rest.split('(').next().map(str::to_owned));
+            }
+        }
+    }
+    assert!(!named.is_empty());
+    named.retain(|name| !in_ci.contains(name));
+    assert_none(&named.iter().map(|name| format!("CI doesn't run {name}: name another test")).collect::<Vec<_>>());
 }

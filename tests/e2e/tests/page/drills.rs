@@ -4,6 +4,7 @@ use std::env;
 use std::process::Command;
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use ha_lab_test_support::sampling::sample_every;
 use serde_json::Value;
 
 fn halab(arguments: &[&str]) -> String {
@@ -68,16 +69,18 @@ fn play(lab: &Lab, student: &str, is_well: bool) -> (u32, String) {
 
 #[test]
 fn the_judge_gives_the_pages_scores_for_a_good_and_a_bad_response() {
-    let [(good, good_link), (bad, bad_link)] =
-        [("1001", true, DESKTOP), ("1002", false, PHONE)].map(|(student, is_well, size)| {
-            let lab = Lab::start_simple(size);
-            let result = play(&lab, student, is_well);
-            lab.close();
-            result
-        });
-    assert!(good >= 90 && bad <= 20, "{good} and {bad} points");
-    let table = halab(&["judge", "drill", &good_link, &bad_link, "--assignment", "77", "--level", "1", "--csv"]);
+    let (mut links, mut expected) = (Vec::new(), Vec::new());
+    for (student, is_well, size) in sample_every(2, [("1001", true, DESKTOP), ("1002", false, PHONE)]) {
+        let lab = Lab::start_simple(size);
+        let (points, link) = play(&lab, student, is_well);
+        lab.close();
+        assert!(if is_well { points >= 90 } else { points <= 20 }, "{student}: {points} points");
+        links.push(link);
+        expected.push(format!("{student} graded {points}"));
+    }
+    let links: Vec<&str> = links.iter().map(String::as_str).collect();
+    let table = halab(&[&["judge", "drill", "--assignment", "77", "--level", "1", "--csv"], &links[..]].concat());
     let rows: Vec<Vec<&str>> = table.lines().skip(1).map(|line| line.split(',').collect()).collect();
     let grades: Vec<String> = rows.iter().map(|row| [row[0], row[4], row[5]].join(" ")).collect();
-    assert_eq!(grades, [format!("1001 graded {good}"), format!("1002 graded {bad}")], "{table}");
+    assert_eq!(grades, expected, "{table}");
 }

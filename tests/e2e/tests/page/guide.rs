@@ -2,6 +2,7 @@
 
 use ha_lab_browser::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use ha_lab_test_support::sampling::sample_every;
 
 use crate::languages::in_sampled_languages;
 
@@ -149,7 +150,7 @@ fn the_first_lesson_is_offered_in_view_after_the_first_failover() {
 
 #[test]
 fn on_a_small_phone_the_offer_of_the_first_lesson_is_above_the_footer() {
-    for lang in ["en", "zh"] {
+    for lang in sample_every(2, ["en", "zh"]) {
         // The scrollbar, which a phone doesn't have, leaves 375 px.
         let lab = Lab::open_simple(&format!("?lang={lang}"), ha_lab_e2e::Size { width: 390, height: 667 });
         lab.get(&format!("kill-{}", lab.master())).click();

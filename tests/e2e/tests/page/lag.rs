@@ -1,10 +1,11 @@
 //! Standbys that lag, and the timeline's brackets.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use ha_lab_test_support::sampling::sample_every;
 
 #[test]
 fn a_failover_that_loses_writes_has_both_brackets() {
-    for (size, lang, theme) in [(DESKTOP, "en", "light"), (PHONE, "zh", "dark")] {
+    for (size, lang, theme) in sample_every(2, [(DESKTOP, "en", "light"), (PHONE, "zh", "dark")]) {
         let lab = Lab::open_simple(&format!("?lang={lang}&theme={theme}&scenario=async-loss&at=25s"), size);
         for id in ["bracket-loss", "bracket-recovery"] {
             lab.get(id).wait();

@@ -47,6 +47,7 @@ fn address(lab: &Lab) -> String {
 }
 
 #[test]
+#[ignore = "./dev prove runs it; CI runs a_scenario_from_the_map_is_one_entry_and_back_returns_to_the_run_before"]
 fn back_leads_to_the_run_before() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
@@ -88,6 +89,7 @@ fn back_and_forward_move_through_the_course_map_and_a_lesson() {
 }
 
 #[test]
+#[ignore = "./dev prove runs it; CI runs the_query_follows_the_step_and_a_reload_keeps_the_answers"]
 fn the_address_follows_a_lesson_that_it_opened() {
     let lab = Lab::open_simple("?lang=en&lesson=1-availability&step=1", DESKTOP);
     let at_step = |step| {

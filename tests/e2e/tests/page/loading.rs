@@ -9,6 +9,7 @@ use ha_lab_e2e::lab::{number, page_folder};
 use ha_lab_e2e::server::{POLICY, on_unused_port, with_policy};
 use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
 use ha_lab_serve::{Server, folder};
+use ha_lab_test_support::sampling::sample_every;
 use serde_json::json;
 
 use crate::offline::next_build;
@@ -75,7 +76,7 @@ fn all_but_the_main_module(name: &str) -> bool {
 
 #[test]
 fn the_main_module_plays_a_whole_failover_and_the_course_opens_when_it_arrives() {
-    for size in [DESKTOP, PHONE] {
+    for size in sample_every(2, [DESKTOP, PHONE]) {
         let lab = Lab::start_simple(size);
         let host = SlowHost::visit(&lab, "?lang=en", all_but_the_main_module);
         lab.wait_until("the lab is measuring", || lab.get("availability").text().contains("100"));
@@ -118,13 +119,16 @@ const WATCH_BOXES: &str = "
 
 #[test]
 fn nothing_jumps_when_the_lab_replaces_the_picture() {
-    for (width, height, query) in [
-        (1366, 768, "?lang=en&theme=light"),
-        (1013, 601, "?lang=zh&theme=dark"),
-        (375, 667, "?lang=zh&theme=light"),
-        (393, 852, "?lang=en&theme=dark"),
-        (820, 1180, "?lang=en&theme=light"),
-    ] {
+    for (width, height, query) in sample_every(
+        3,
+        [
+            (1366, 768, "?lang=en&theme=light"),
+            (1013, 601, "?lang=zh&theme=dark"),
+            (375, 667, "?lang=zh&theme=light"),
+            (393, 852, "?lang=en&theme=dark"),
+            (820, 1180, "?lang=en&theme=light"),
+        ],
+    ) {
         let lab = Lab::start_simple(Size { width, height });
         let host = SlowHost::visit(&lab, query, all_but_the_picture);
         lab.css("[data-pictured='kill-0']").wait();

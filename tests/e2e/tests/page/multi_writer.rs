@@ -3,6 +3,7 @@
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 #[test]
+#[ignore = "./dev prove runs it; CI runs writes_on_both_sides_of_a_partition_conflict_when_it_heals"]
 fn writes_on_both_sides_of_a_partition_conflict_when_it_heals() {
     let lab = Lab::open_simple("?lang=en&scenario=both-values-kept&at=35s", DESKTOP);
     let says = |id: &str, text: &str| lab.wait_until(text, || lab.get(id).text().contains(text));

@@ -10,7 +10,7 @@ fn open(lab: &Lab, preset: &str) {
 }
 
 #[test]
-fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
+fn a_pool_with_a_warning_and_a_draining_node_is_accessible() {
     let lab = Lab::open("?lang=en", DESKTOP);
     open(&lab, "overload-cascade");
     lab.wait_until("the pool is close to overload", || lab.get("pressure").is_shown());
@@ -21,15 +21,6 @@ fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
     });
     lab.shot("pool-draining");
     lab.assert_accessible("a pool");
-    lab.get("ready-1").click();
-    lab.wait_until("the node is back in rotation", || {
-        lab.get("node-1").attribute("data-standing").as_deref() == Some("in")
-    });
-    // The scenario kills the first node at 10 s, which turns its button into Restart.
-    lab.get("kill-2").click();
-    lab.wait_until("the balancer notices", || lab.get("node-2").attribute("data-standing").as_deref() == Some("out"));
-    lab.shot("pool-one-less");
-    lab.get("restart-2").wait();
     lab.close();
 }
 

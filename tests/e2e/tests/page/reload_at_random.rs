@@ -42,6 +42,7 @@ struct Visitor {
 }
 
 #[test]
+#[ignore = "./dev prove runs it; CI runs a_reload_or_a_later_visit_loses_nothing"]
 fn a_reload_or_a_later_visit_loses_nothing() {
     for seed in seeds(sample_or(1, 3)) {
         let mut visitor = Visitor::new(seed);

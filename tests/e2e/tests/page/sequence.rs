@@ -1,10 +1,11 @@
 //! The sequence figure, where a browser's layout matters.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use ha_lab_test_support::sampling::sample_every;
 
 #[test]
 fn why_draws_the_failover_and_a_row_goes_to_its_time() {
-    for (window, lang, crash) in [(DESKTOP, "en", "crashes"), (PHONE, "zh", "宕机")] {
+    for (window, lang, crash) in sample_every(2, [(DESKTOP, "en", "crashes"), (PHONE, "zh", "宕机")]) {
         let lab = Lab::open_simple(&format!("?lang={lang}&scenario=crash&at=20s"), window);
         lab.wait_until("the start time is reached", || lab.clock() >= 20.0);
         lab.get("why-status").wait().click();

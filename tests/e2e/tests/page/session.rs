@@ -55,6 +55,7 @@ fn each_tab_has_a_session_of_its_own() {
 }
 
 #[test]
+#[ignore = "./dev prove runs it; CI runs a_refused_value_is_reported_once_and_stored_when_there_is_room"]
 fn a_storage_failure_is_reported_once() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page("Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') };");

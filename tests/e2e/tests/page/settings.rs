@@ -20,6 +20,7 @@ pub fn wait_for_standbys(lab: &Lab, count: usize) {
 }
 
 #[test]
+#[ignore = "./dev prove runs it; CI runs a_change_replays_the_last_fault_and_can_be_undone"]
 fn a_changed_option_starts_a_new_run_with_it() {
     let lab = Lab::open("?lang=en", DESKTOP);
     assert_eq!(lab.machines("[data-role='standby']").len(), 2);
@@ -56,6 +57,7 @@ fn applied_settings_keep_manual_actions_and_list_the_dropped_ones() {
 }
 
 #[test]
+#[ignore = "./dev prove runs it; CI runs a_typed_value_applies_when_it_is_committed_and_valid"]
 fn an_invalid_value_is_reported_at_its_field_and_not_applied() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.settings("System");

@@ -3,6 +3,7 @@
 use ha_lab_e2e::{DESKTOP, Lab};
 
 #[test]
+#[ignore = "./dev prove runs it; CI runs acting_before_a_fault_forks_the_run"]
 fn the_timeline_seeks_to_before_the_fault_and_acting_there_forks() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let first = lab.master();
@@ -41,6 +42,7 @@ fn the_play_button_stays_one_element_while_the_speed_changes() {
 }
 
 #[test]
+#[ignore = "./dev prove runs it; CI runs undo_takes_the_kill_back_and_redo_repeats_it"]
 fn undo_takes_the_kill_back_and_redo_repeats_it() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.pause();
@@ -56,6 +58,7 @@ fn undo_takes_the_kill_back_and_redo_repeats_it() {
 }
 
 #[test]
+#[ignore = "./dev prove runs it; CI runs every_step_reaches_an_event_that_the_page_shows_and_says_what_it_is"]
 fn steps_go_forward_and_back_by_one_event() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.wait_until("the clock has advanced", || lab.clock() > 1.0);
