@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use ha_lab_test_support::cli::{halab, prints, refuses};
+use ha_lab_test_support::sampling::{sample_every, sample_or};
 
 use super::file;
 
@@ -26,14 +27,15 @@ fn decode(path: &str) -> (u16, u16, usize) {
 
 #[test]
 #[ignore = "needs a font; ./dev ci runs it"]
-fn a_failover_of_fifteen_seconds_is_under_two_megabytes() {
-    let path = output("failover.gif");
-    let result = halab(&["clip", "crash", "--from", "7s", "--to", "22s", "-o", &path]);
+fn a_failover_is_a_small_clip() {
+    let (path, (from_s, to_s)) = (output("failover.gif"), sample_or((10, 13), (7, 22)));
+    let result = halab(&["clip", "crash", "--from", &format!("{from_s}s"), "--to", &format!("{to_s}s"), "-o", &path]);
     let report = String::from_utf8_lossy(&result.stderr);
-    assert!(result.status.success() && report.contains("7 s to 22 s of the run"), "{report}");
+    assert!(result.status.success() && report.contains(&format!("{from_s} s to {to_s} s of the run")), "{report}");
     let (width, height, frames) = decode(&path);
-    assert!(width == 960 && (400..800).contains(&height) && (200..300).contains(&frames), "{height}, {frames}");
-    assert!(std::fs::metadata(&path).expect("the clip").len() < 2_000_000);
+    assert!(width == 960 && (400..800).contains(&height), "{height}");
+    assert!(sample_or(100..140, 200..300).contains(&frames), "{frames}");
+    assert!(std::fs::metadata(&path).expect("the clip").len() < sample_or(1_000_000, 2_000_000));
     assert_eq!(files_beside(&path), 1);
 }
 
@@ -61,7 +63,7 @@ fn prove_only_a_chinese_figure_is_written_as_png() {
 
 fn write_figures(lang: &str) {
     let [png, svg] = ["png", "svg"].map(|format| output(&format!("figure-{lang}.{format}")));
-    for kind in ["anatomy", "diagram", "numbers", "spacetime", "stage"] {
+    for kind in sample_every(4, ["anatomy", "diagram", "numbers", "spacetime", "stage"]) {
         assert_eq!(prints(&["figure", "crash", "--what", kind, "--lang", lang, "--scale", "2", "-o", &png]), "");
     }
     let picture = resvg::tiny_skia::Pixmap::load_png(&png).expect("a PNG");

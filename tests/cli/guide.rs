@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::{env, fs};
 
-use ha_lab_test_support::sampling::on_all_cores;
+use ha_lab_test_support::sampling::{on_all_cores, sample_every};
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 
 /// The guides outside `docs/guide` and `docs/concepts`, which also hold their subject's reference.
@@ -23,7 +23,13 @@ const SUBJECTS: [&str; 8] = ["data", "embedding", "importing", "kubernetes", "me
 fn pages() -> Vec<PathBuf> {
     let subjects = SUBJECTS.iter().flat_map(|name| [format!("docs/{name}.md"), format!("docs/{name}.zh-CN.md")]);
     let folders = ["docs/guide", "docs/concepts"].iter().flat_map(|folder| files_below(folder.as_ref()));
-    folders.chain(subjects.map(PathBuf::from)).collect()
+    let mut pages: Vec<_> = folders.chain(subjects.map(PathBuf::from)).collect();
+    pages.sort();
+    pages
+}
+
+fn is_chinese(page: &Path) -> bool {
+    page.to_string_lossy().contains(".zh-CN")
 }
 
 /// The tour of the page, which has labels too, but whose blocks aren't commands.
@@ -132,7 +138,8 @@ fn run_blocks(folder: &Path, markdown: &str) {
 #[test]
 #[ignore = "needs Bash, jq and a Chinese font; ./dev ci runs it"]
 fn every_block_of_the_guide_runs() {
-    on_all_cores(pages(), |page| {
+    let (chinese, english): (Vec<_>, Vec<_>) = pages().into_iter().partition(|page| is_chinese(page));
+    on_all_cores(english.into_iter().chain(sample_every(5, chinese)).collect::<Vec<_>>(), |page| {
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(&page);
         let _ = fs::remove_dir_all(&folder);
         fs::create_dir_all(&folder).unwrap();
@@ -171,7 +178,7 @@ fn both_languages_of_the_guide_have_the_same_sections_and_blocks() {
         let languages = |section: &str| blocks(section).into_iter().map(|(language, _)| language).collect();
         read(page).split("\n## ").map(languages).collect()
     };
-    for page in pages().iter().filter(|page| !page.to_string_lossy().contains(".zh-CN")) {
+    for page in pages().iter().filter(|page| !is_chinese(page)) {
         assert_eq!(outline(page), outline(&page.with_extension("zh-CN.md")), "{}", page.display());
     }
 }

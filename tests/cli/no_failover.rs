@@ -1,6 +1,13 @@
 //! `halab run --why` names the rule by which no machine takes over.
 
+use ha_lab_engine::causes::Harm;
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::read;
+use ha_lab_sim::SimTime;
 use ha_lab_test_support::cli::prints;
+use ha_lab_test_support::sampling::is_full_size;
+use ha_lab_text::Lang;
+use ha_lab_view::analysis::why::AnswerSearch;
 use serde_json::Value;
 
 use crate::file;
@@ -10,6 +17,22 @@ const KEEPALIVED: &str = "load_balancers: {product: haproxy, nodes: [lb1, lb2], 
 fn why(index: usize, system: &str, events: &str) -> Value {
     let path = file(&format!("no-failover-{index}.yaml"), &format!("{system}\nuntil: 45s\nevents: [{events}]"));
     serde_json::from_str::<Value>(&prints(&["run", &path, "--why", "--json"])).unwrap()["why"][0].take()
+}
+
+/// Returns the first line that [`why`] would have, without the advice, which takes most of its time.
+fn first_line(system: &str, events: &str) -> String {
+    let scenario = read(&format!("{system}\nuntil: 45s\nevents: [{events}]")).unwrap();
+    let mut player = Player::new(scenario);
+    player.seek(SimTime::from_secs(45));
+    let first_line = |harm: Harm| {
+        let (may_be_usual, mut search) = (harm.may_be_usual(&player), AnswerSearch::new(&player, harm, None, Lang::En));
+        while search.answer().diagnosis.is_none() {
+            search.advance(&mut || true);
+        }
+        let answer = search.answer();
+        (!may_be_usual || !answer.needed().is_empty()).then(|| answer.account.replace('\u{a0}', " "))
+    };
+    Harm::recent(&player).into_iter().find_map(first_line).expect("a harm")
 }
 
 #[test]
@@ -40,14 +63,18 @@ fn the_first_line_and_the_json_have_the_reason() {
         (&keepalived("vrrp_script: {weight: -1}"), dead_program, "small_weight", "lb1 still has the highest priority"),
         (&keepalived("track_script: false"), dead_program, "no_script", "tracks no script"),
     ];
-    let mut wrong = Vec::new();
+    let mut names = Vec::new();
     for (index, (system, events, name, words)) in rows.into_iter().enumerate() {
-        let answer = why(index, system, events);
-        let last = answer["waits"].as_array().and_then(|waits| waits.last()).unwrap_or(&Value::Null);
-        let holds = last["name"] == name && answer["text"].as_str().is_some_and(|text| text.contains(words));
-        wrong.extend((!holds).then(|| format!("{system} {events}: {} {last}", answer["text"])));
+        let text = first_line(system, events);
+        assert!(text.contains(words), "{system} {events}: {text}");
+        // The sample has each name once.
+        if is_full_size() || !names.contains(&name) {
+            let answer = why(index, system, events);
+            assert_eq!(answer["waits"].as_array().unwrap().last().unwrap()["name"], name, "{system} {events}");
+            assert!(answer["text"].as_str().unwrap().contains(words), "{answer}");
+        }
+        names.push(name);
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
 #[test]
@@ -84,9 +111,9 @@ fn the_first_line_has_the_mechanism() {
         ("database: {nodes: 3, decision: manager}", "5s: drain B C", "B and C are drained"),
         (service, "5s: freeze app-3, 14s: slow payments 50x", "tie up the app servers' workers"),
     ];
-    for (index, (system, events, words)) in (30..).zip(rows) {
-        let answer = why(index, system, events);
-        assert!(answer["text"].as_str().unwrap().contains(words), "{events}: {}", answer["text"]);
+    for (system, events, words) in rows {
+        let text = first_line(system, events);
+        assert!(text.contains(words), "{events}: {text}");
     }
 }
 
@@ -112,8 +139,8 @@ fn the_figure_has_the_reason_as_a_row() {
 
 #[test]
 fn a_lock_whose_holder_is_back_in_time_has_not_expired() {
-    let answer = why(29, "database: {product: patroni, nodes: 2}", "15s: kill A for 10s");
-    assert!(!answer["text"].as_str().unwrap().contains("waited"), "{}", answer["text"]);
+    let text = first_line("database: {product: patroni, nodes: 2}", "15s: kill A for 10s");
+    assert!(!text.contains("waited"), "{text}");
 }
 
 #[test]
@@ -145,19 +172,15 @@ fn the_first_line_names_the_deciding_rule_and_the_products_setting() {
             "B had restarted with only",
         ),
     ];
-    for (index, (product, events, words)) in rows.into_iter().enumerate() {
-        let answer = why(30 + index, &format!("database: {{product: {product}}}"), events);
-        assert!(answer["text"].as_str().unwrap().contains(words), "{product}, {events}: {}", answer["text"]);
+    for (product, events, words) in rows {
+        let text = first_line(&format!("database: {{product: {product}}}"), events);
+        assert!(text.contains(words), "{product}, {events}: {text}");
     }
-    let slow = why(
-        28,
+    let slow = first_line(
         "database: {product: etcd, pre-vote: false}",
         "4s: slow_disk A 2s, 6s: kill B for 8s, 10s: disk_full C",
     );
-    assert!(
-        slow["text"].as_str().is_some_and(|text| text.contains("steps down") && !text.contains("pre-vote")),
-        "{slow}"
-    );
-    let after_failover = why(40, "database: {product: etcd}", "10s: freeze A, 15s: resume A");
-    assert!(!after_failover["text"].as_str().unwrap().contains("no failover"), "{after_failover}");
+    assert!(slow.contains("steps down") && !slow.contains("pre-vote"), "{slow}");
+    let after_failover = first_line("database: {product: etcd}", "10s: freeze A, 15s: resume A");
+    assert!(!after_failover.contains("no failover"), "{after_failover}");
 }

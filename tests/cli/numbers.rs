@@ -1,6 +1,7 @@
 //! A run has one number for each thing, and the lab's own means don't change it.
 
 use ha_lab_test_support::cli::prints;
+use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
 use crate::file;
@@ -104,7 +105,9 @@ fn studies_and_comparisons_list_writes_at_risk_apart() {
 
 #[test]
 fn an_outage_has_one_length_which_its_phases_add_up_to() {
-    for (name, length) in [("two-cities", "21.8 s"), ("failsafe", "17.2 s"), ("article-example", "6.34 s")] {
+    for (name, length) in
+        sample_every(3, [("article-example", "6.34 s"), ("two-cities", "21.8 s"), ("failsafe", "17.2 s")])
+    {
         let report = prints(&["run", name, "--why"]);
         assert!(row(&report, "downtime").contains(length), "{report}");
         assert!(row(&report, "incident").ends_with(&format!("down for {length}")), "{report}");

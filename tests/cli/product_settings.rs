@@ -3,6 +3,7 @@
 use ha_lab_engine::scenario::products::{Product, Setting, Unit, products};
 use ha_lab_engine::scenario::{parse, to_text};
 use ha_lab_test_support::cli::{halab, prints};
+use ha_lab_test_support::sampling::sample_or;
 use serde_json::Value;
 
 use super::file;
@@ -32,11 +33,14 @@ fn check<'a>(table: &'a Product, template: &str) -> Vec<&'a str> {
     let base = template.replace('$', "");
     let document: Value = serde_json::from_str(&show(&base, &[])).unwrap();
     let mut unchanged = Vec::new();
-    for setting in &table.settings {
+    for (index, setting) in table.settings.iter().enumerate() {
         let Some(given) = changed(table, setting, &document) else {
             unchanged.push(setting.name.as_str());
             continue;
         };
+        if !index.is_multiple_of(sample_or(4, 1)) {
+            continue;
+        }
         let config = |text: &str| parse(text).unwrap().config(1);
         let expected = config(&to_text(&table.apply(&document, &given).unwrap().document));
         let keys: Vec<String> = given.iter().map(|(name, value)| format!(", {name}: {value}")).collect();

@@ -558,10 +558,10 @@ fn a_scenario_is_converted_to_a_system_model() {
 #[ignore = "slow; ./dev ci runs it"]
 fn merged_shards_of_a_scenario_equal_a_single_study() {
     let shard = |number: u32| {
-        let result = prints(&["years", "leader-crash", "--years", "4e4", "--shard", &format!("{number}/2")]);
-        file(&format!("leader-crash-{number}.json"), &result)
+        let result = prints(&["years", "crash", "--years", "4e4", "--shard", &format!("{number}/2")]);
+        file(&format!("crash-shard-{number}.json"), &result)
     };
-    assert_eq!(prints(&["merge", &shard(2), &shard(1)]), prints(&["years", "leader-crash", "--years", "4e4"]));
+    assert_eq!(prints(&["merge", &shard(2), &shard(1)]), prints(&["years", "crash", "--years", "4e4"]));
 }
 
 /// A cluster with workers is modelled as one of its shards: two copies, which depend on the manager and on a balancer.

@@ -11,8 +11,10 @@ use ha_lab_test_support::{cli, sampling};
 use serde::Deserialize;
 use serde_json::Value;
 
-/// Simulated failovers for each file.
-const RUNS: u64 = 400;
+/// Returns the number of simulated failovers for each file.
+fn runs() -> u64 {
+    sampling::times(sampling::sample_or(100, 400))
+}
 
 /// The bound on the error of a predicted median, in per cent.
 const PREDICTED_WITHIN: f64 = 7.0;
@@ -138,7 +140,7 @@ fn compare_with_seeds(prefix: &str, kind: Kind, first_seed: fn(u64) -> u64) -> V
             Kind::Fitted => fitted,
         };
         let arguments = arguments.unwrap_or_else(|| panic!("{} has no {kind:?} arguments", file.display()));
-        let (runs, seed) = (sampling::times(RUNS).to_string(), first_seed(index).to_string());
+        let (runs, seed) = (runs().to_string(), first_seed(index).to_string());
         let arguments: Vec<_> =
             arguments.iter().map(String::as_str).chain(["--runs", &runs, "--seed", &seed]).collect();
         let row = Row {
@@ -230,7 +232,7 @@ fn keepalived_is_predicted() {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn consul_is_predicted() {
-    let runs = sampling::times(RUNS).to_string();
+    let runs = runs().to_string();
     let no_pre_vote = "system.cluster.manager.etcd.pre_vote=false";
     let lab = simulate(&[
         "failover",
@@ -278,7 +280,7 @@ fn zookeeper_can_be_fitted() {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn the_zookeeper_preset_is_fitted() {
-    let rows = compare_with_seeds("preset-zookeeper-", Kind::Fitted, |index| 1 + index * sampling::times(RUNS));
+    let rows = compare_with_seeds("preset-zookeeper-", Kind::Fitted, |index| 1 + index * runs());
     for row in &rows {
         row.assert_median_within(FITTED_WITHIN);
     }

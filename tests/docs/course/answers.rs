@@ -11,7 +11,8 @@ const MAX_DELAY_US: u64 = 2_000_000;
 
 /// Returns what is wrong with the picture on which a step stops, if the run answers its question.
 fn fault(lesson: &Lesson, index: usize) -> Option<String> {
-    let (step, mut playback) = (&lesson.steps[index], Playback::new(lesson.clone(), None)?);
+    let (step, mut playback) =
+        (&lesson.steps[index], Playback::new(lesson.clone(), Some("named, so that it isn't hashed".into()))?);
     playback.make(Move::Show(index));
     let stop = playback.outcome_time().filter(|_| step.importance != Importance::Unlisted)?;
     let runs = last_runs(&lesson.steps, index, || false);

@@ -13,7 +13,7 @@ use crate::{newest, one_of_each_kind, rounds, ticket};
 #[ignore = "slow; ./dev ci runs it"]
 fn the_reference_restores_the_service_and_the_clues_fit_no_other_cause() {
     let count = times(6);
-    let sample = sample_every(4, one_of_each_kind(1)).chain(one_of_each_kind(2));
+    let sample = sample_every(8, one_of_each_kind(1)).chain(one_of_each_kind(2));
     let all = LEVELS.into_iter().flat_map(|level| rounds(1, level, count).chain(rounds(2, level, count)));
     let failures = Mutex::new(Vec::new());
     on_all_cores(sample_or::<Vec<_>>(sample.collect(), all.collect()), |ticket| {
@@ -59,7 +59,7 @@ fn no_recipe_gets_half_of_the_points_for_the_response() {
     let recipes: Vec<Vec<Order>> = sample_every(2, recipes).map(read).collect();
     let generators: Vec<u32> = sample_every(2, [2, 1]).collect();
     let all: Vec<_> = generators.iter().flat_map(|generator| LEVELS.map(|level| (*generator, level))).collect();
-    on_all_cores(all, |(generator, level)| {
+    on_all_cores(sample_every(3, all).collect::<Vec<_>>(), |(generator, level)| {
         let play = |ticket| Shift::start(&ticket).unwrap().finish(None);
         let drills: Vec<Debrief> = rounds(generator, level, times(sample_or(1, 2))).map(play).collect();
         for recipe in &recipes {

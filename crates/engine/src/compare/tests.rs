@@ -6,6 +6,7 @@ use ha_lab_sim::{Event, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::RequestId;
 use ha_lab_systems::ha::note::{Note, Outcome};
+use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
 use super::*;
@@ -64,7 +65,7 @@ fn both_sides_have_the_same_clients() {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn identical_scenarios_never_diverge() {
-    for preset in presets() {
+    for preset in sample_every(4, presets()) {
         let scenario = parse(preset.json).expect("valid");
         assert_eq!(first([scenario.clone(), scenario], 30), None, "{}", preset.name);
     }

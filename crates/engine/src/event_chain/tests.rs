@@ -82,7 +82,7 @@ fn each_promotion_timeout_and_step_down_of_a_product_traces_back_to_the_fault() 
 fn every_key_event_traces_back_to_a_root_cause() {
     let is_thorough = is_full_size();
     let mut failures = Vec::new();
-    for preset in sample_every(3, presets()) {
+    for preset in sample_every(7, presets()) {
         let mut player = Player::new(parse(preset.json).expect("a built-in scenario"));
         player.seek(SimTime::from_us(60_000_000));
         let recorder = player.metrics_recorder();

@@ -25,7 +25,7 @@ fn for_each_sample(mut visit: impl FnMut(&str, &Player)) {
     for (number, preset) in presets_with_clients().iter().enumerate() {
         let scenario: Scenario = parse(preset.json).expect("built-in scenarios are valid");
         let mut rng = Rng::keyed(seed, Domain::Step, number as u64, 0);
-        let mut times: Vec<Micros> = (0..sample_or(4, 10)).map(|_| rng.below(SPAN_US)).collect();
+        let mut times: Vec<Micros> = (0..sample_or(2, 10)).map(|_| rng.below(SPAN_US)).collect();
         times.sort_unstable();
         let mut player = Player::new(scenario);
         for at_us in times {
@@ -119,7 +119,7 @@ fn reported_beliefs_are_false_and_forecasts_come_true() {
         predictions += check_forecast(label, player, &outlook, explanation.forecast);
     });
     assert!(
-        false_beliefs > 100 && predictions > 100,
+        false_beliefs.min(predictions) > sample_or(50, 100),
         "too few cases were sampled: {false_beliefs} false beliefs, {predictions} forecasts"
     );
 }

@@ -8,6 +8,7 @@ mod session;
 
 use ha_lab_sim::{Domain, Event, Fault, Origin, Retention, Rng, Sink, TraceHash};
 use ha_lab_systems::measure::Metrics;
+use ha_lab_test_support::sampling::sample_every;
 
 use super::*;
 use crate::scenario::{ActionError, Class, RandomFaults, Scheduled, Target, presets};
@@ -455,7 +456,7 @@ fn a_saved_scenario_includes_user_actions() {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn seeking_is_deterministic_in_every_built_in_scenario() {
-    for preset in presets() {
+    for preset in sample_every(2, presets()) {
         let mut player = Player::new(crate::scenario::parse(preset.json).unwrap());
         player.seek(at(40_000));
         let end = state(&player);

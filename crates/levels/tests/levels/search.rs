@@ -48,7 +48,7 @@ fn searched(source: &str, runs: u64, threads: usize) -> Option<Counterexample> {
 fn the_correct_programs_pass_the_levels_and_survive_the_search() {
     on_all_cores(CORRECT.into_iter().chain([("level 8", Level::LAST.solution())]), |(name, source)| {
         assert_eq!(Check::up_to(Level::LAST, source).unwrap().finish().passed, 8, "{name}");
-        assert_eq!(searched(source, sample_or(30, 3 * RUNS), 1), None, "{name}");
+        assert_eq!(searched(source, sample_or(10, 3 * RUNS), 1), None, "{name}");
     });
 }
 

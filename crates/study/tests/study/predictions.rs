@@ -234,7 +234,7 @@ fn every_failover_is_as_predicted_or_a_violated_assumption_explains_the_miss() {
     let (mut checked, mut misses) = (Vec::<(String, Scenario)>::new(), Vec::new());
     let only = std::env::var("PREDICTIONS").unwrap_or_default();
     let selected = subjects().filter(|(name, _)| only.split(',').any(|part| name.contains(part)));
-    for (name, scenario) in sample_every(if only.is_empty() { 6 } else { 1 }, selected) {
+    for (name, scenario) in sample_every(if only.is_empty() { 12 } else { 1 }, selected) {
         if let Some(reason) = skip(&scenario) {
             println!("{name:34} skipped: {reason:?}");
         } else if let Some((same, _)) = checked.iter().find(|(_, other)| *other == scenario) {

@@ -4,6 +4,7 @@ use ha_lab_engine::explain::Explanation;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{parse, preset, presets_with_clients};
 use ha_lab_sim::{Domain, Rng, SimTime};
+use ha_lab_test_support::sampling::sample_every;
 
 use crate::playback::explain::explanation;
 use crate::{Lang, Names};
@@ -62,7 +63,7 @@ fn explanations_have_the_key_facts_and_do_not_exaggerate() {
 fn every_explanation_has_at_most_four_sentences() {
     let samples = std::env::var("MOMENTS").ok().and_then(|count| count.parse().ok()).unwrap_or(0_usize);
     let mut printed = 0;
-    for (number, preset) in presets_with_clients().iter().enumerate() {
+    for (number, preset) in sample_every(2, presets_with_clients().iter().enumerate()) {
         let mut rng = Rng::keyed(samples as u64, Domain::Step, number as u64, 1);
         let player = player_at(preset.name, 8_000_000 + rng.below(30_000_000));
         for lang in Lang::ALL {

@@ -6,6 +6,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Scenario, SilenceLimit, Target, presets};
 use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
+use ha_lab_test_support::sampling::sample_every;
 
 use super::headless::Headless;
 use super::linked;
@@ -138,7 +139,7 @@ fn the_keys_for_preloading_mark_the_scenarios_of_other_families() {
 
 #[test]
 fn the_main_module_alone_plays_every_master_standby_scenario() {
-    for preset in presets().iter().filter(|preset| preset.scenario().is_master_standby()) {
+    for preset in sample_every(3, presets().iter().filter(|preset| preset.scenario().is_master_standby())) {
         let link = Snapshot::of(&Player::new(preset.scenario())).to_link();
         let mut page = offline(&format!("?lang=en#m={link}"));
         page.apply(Effect::Act(Action::MachineCrash { on: Target::Node(0) }));

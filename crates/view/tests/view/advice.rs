@@ -8,6 +8,7 @@ use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, read, to_
 use ha_lab_engine::sequence::split_brain_began;
 use ha_lab_sim::SimTime;
 use ha_lab_study::judge::{Submission, graded_scenario};
+use ha_lab_test_support::sampling::sample_every;
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::analysis::diagnosis::{Advice, AdviceSearch, Diagnosis, Offer, Setting};
 use ha_lab_view::analysis::why::AnswerSearch;
@@ -192,7 +193,7 @@ fn challenges() -> Vec<Step> {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn in_a_challenge_only_its_free_settings_are_offered() {
-    for step in challenges() {
+    for step in sample_every(3, challenges()) {
         let title = step.text.en.lines().next().unwrap_or_default();
         // A system with too many machines isn't tested, so it has no worst run.
         let Ok(submission) = Submission::new(&step, &step.snapshot.session.scenario) else { continue };

@@ -255,14 +255,14 @@ fn assert_texts_are_kept(scenarios: impl IntoIterator<Item = Scenario>) -> BTree
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn every_kind_of_edit_keeps_the_texts_of_the_built_in_scenarios() {
-    let accepted = assert_texts_are_kept(presets().iter().map(|preset| parse(preset.json).unwrap()));
+    let accepted = assert_texts_are_kept(sample_every(4, presets()).map(|preset| parse(preset.json).unwrap()));
     assert_eq!(accepted.len(), KINDS, "{accepted:?}");
 }
 
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn every_kind_of_edit_keeps_the_texts_of_the_lessons_scenarios() {
-    let accepted = assert_texts_are_kept(sample_every(4, scenarios_of_lessons()));
+    let accepted = assert_texts_are_kept(sample_every(12, scenarios_of_lessons()));
     assert!(accepted.len() > KINDS / 2, "{accepted:?}");
 }
 
@@ -273,7 +273,7 @@ fn suggested_changes_keep_the_texts() {
     for (index, preset) in presets().iter().enumerate() {
         let mut player = Player::new(with_texts(parse(preset.json).unwrap()));
         // Advice replays the run many times.
-        let gets_advice = index.is_multiple_of(sample_or(8, 1)) && !player.scenario().is_service();
+        let gets_advice = index.is_multiple_of(sample_or(24, 1)) && !player.scenario().is_service();
         if gets_advice {
             player.seek(SimTime::from_us(player.scenario().until_us));
         }

@@ -6,6 +6,7 @@ use ha_lab_engine::scenario::{Scenario, parse, preset, presets_with_clients, to_
 use ha_lab_sim::{MachineId, SimTime, Status};
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::measure::{Level, ServiceIncident};
+use ha_lab_test_support::sampling::sample_every;
 use ha_lab_text::playback::caption::{Situation, Step};
 use ha_lab_text::{Lang, Names};
 use ha_lab_view::playback::narration::Narration;
@@ -94,7 +95,7 @@ fn check_situation(player: &Player, caption: &str, context: &str) {
 #[test]
 #[ignore = "slow; ./dev ci runs it"]
 fn no_built_in_scenario_contradicts_itself() {
-    for preset in presets_with_clients() {
+    for preset in sample_every(2, presets_with_clients()) {
         let scenario = built_in(preset.name);
         let until_us = scenario.until_us.min(LONGEST_US);
         let mut player = Player::new(scenario);

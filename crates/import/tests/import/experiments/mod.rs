@@ -64,7 +64,7 @@ fn only_the_known_differences_remain() {
     let mut experiments = experiments();
     experiments.retain(|experiment| filter.split(' ').any(|part| experiment.name.contains(part)));
     assert!(!experiments.is_empty(), "no experiment matches {filter}");
-    let experiments: Vec<_> = sampling::sample_every(if filter.is_empty() { 3 } else { 1 }, experiments).collect();
+    let experiments: Vec<_> = sampling::sample_every(if filter.is_empty() { 6 } else { 1 }, experiments).collect();
     let comparisons = compare(&experiments, sampling::is_full_size());
     let all: Vec<_> = comparisons.iter().inspect(|comparison| println!("{comparison}")).collect();
     if sampling::is_full_size() {

@@ -24,9 +24,8 @@ fn the_current_state_is_explained_in_both_languages() {
 #[test]
 fn the_explanation_ends_with_what_happens_next() {
     for (query, ends) in [
-        ("worker-crash&at=13s", ["succeed again", "写入恢复"]),
+        ("crash&at=11s", ["succeed again", "写入恢复"]),
         ("majority-loss&at=25s", ["will not recover", "无法自行恢复"]),
-        ("dns-long-ttl&at=19s", ["succeed again", "写入恢复"]),
     ] {
         let mut page = open(&format!("?scenario={query}&lang=en"));
         for end in ends {

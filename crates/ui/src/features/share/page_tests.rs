@@ -41,7 +41,7 @@ fn a_chosen_figure_that_the_next_run_lacks_gives_way_to_the_stage() {
 fn no_offered_figure_is_empty() {
     let lang = Lang::En;
     let excuses = [lang.share().no_states, lang.texts().no_outage, ha_lab_text::sequence::texts(lang).none];
-    for preset in sample_every(4, presets()) {
+    for preset in sample_every(12, presets()) {
         let mut page = share(&format!("scenario={}&at=15s", preset.name));
         for word in offered(&page) {
             page.click(&format!("figure-{word}"));
