@@ -99,7 +99,7 @@ pub struct Log {
 impl Sink<Ha> for Log {
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         match *event {
-            // Operations on `x` are no part of the load.
+            // Operations on `x` are not part of the load.
             Event::Note { note: Note::Issued { key: own_value::KEY, .. }, .. } => {}
             Event::Note { machine, note: Note::Issued { id, kind, .. }, .. } => {
                 self.in_flight.insert((machine, id.is_probe, id.ordinal), self.requests.len());
